@@ -49,6 +49,10 @@ public final class NewNodeSettings {
                 : Optional.of(new NewNodeSettings(file, Flags.UNKNOWN));
     }
 
+    public Flags flags() {
+        return flags;
+    }
+
     /** The {@code nodeId} in the file. */
     public OptionalInt namedId() {
         return namedId;

@@ -72,6 +72,19 @@ public record Member(
                 readLeasePrefixes);
     }
 
+    public Member withPlacement(String newRegion, int newPriority) {
+        return new Member(
+                id,
+                role,
+                peerAddress,
+                clientAddress,
+                newRegion,
+                newPriority,
+                incarnation,
+                holdsReadLease,
+                readLeasePrefixes);
+    }
+
     public Member withReadLease(boolean holds) {
         return new Member(id, role, peerAddress, clientAddress, region, priority, incarnation, holds);
     }

@@ -10,6 +10,7 @@ import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.PrefixText;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -217,6 +218,7 @@ final class ChangePlan {
                             + ". Name the old member first and the learner second, or use \"kv members remove\"");
             members.computeIfPresent(id, (key, member) -> member.votes() ? member.as(Member.Role.OUTGOING) : null);
         }
+        passOnPlacement();
         passOnReadLeases();
         long voters = members.values().stream().filter(Member::isInNewHalf).count();
         require(voters > 0, "the last voter cannot be removed; add another first");
@@ -224,6 +226,36 @@ final class ChangePlan {
                 voters >= Math.min(SAFE_VOTERS_MIN, current.voters().size()) || request.getAllowFewVoters(),
                 "this leaves " + (voters == 1 ? "one voter" : "two voters")
                         + ", and the cluster then stops if any voter fails. To do it anyway, confirm with --yes");
+    }
+
+    /**
+     * Gives each new voter the region and the priority of one member that it replaces, unless it has its own. Members
+     * of the same region are paired first, and voters before learners, which may be the remains of a failed attempt.
+     */
+    private void passOnPlacement() {
+        List<Member> replaced = new ArrayList<>(current.members());
+        replaced.removeIf(member -> !request.getRemoveList().contains(member.id()));
+        replaced.sort(Comparator.comparing(member -> !member.votes()));
+        List<Member> heirs = new ArrayList<>(members.values());
+        heirs.removeIf(member -> member.role() != Member.Role.INCOMING);
+        pair(
+                replaced,
+                heirs,
+                (old, heir) -> !heir.region().isEmpty() && heir.region().equals(old.region()));
+        pair(replaced, heirs, (_, _) -> true);
+    }
+
+    /** Lets the heirs inherit from the first member that matches, and removes each such pair from the lists. */
+    private void pair(List<Member> replaced, List<Member> heirs, BiPredicate<Member, Member> matches) {
+        for (Member heir : List.copyOf(heirs)) {
+            replaced.stream().filter(old -> matches.test(old, heir)).findFirst().ifPresent(old -> {
+                String region = heir.region().isEmpty() ? old.region() : heir.region();
+                members.put(
+                        heir.id(), heir.withPlacement(region, heir.priority() == 0 ? old.priority() : heir.priority()));
+                replaced.remove(old);
+                heirs.remove(heir);
+            });
+        }
     }
 
     /** Moves the read lease of each replaced member to a new voter, in the same region if there is one. */

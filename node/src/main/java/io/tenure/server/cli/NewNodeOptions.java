@@ -23,14 +23,17 @@ final class NewNodeOptions {
     @Option(names = "--client", paramLabel = "HOST:PORT", description = "The address at which clients reach this node.")
     private String client;
 
-    @Option(names = "--region", paramLabel = "NAME", description = "The region of this node, for leader placement.")
+    @Option(
+            names = "--region",
+            paramLabel = "NAME",
+            description = "The region of this node, for leader placement. Default: that of the member it replaces.")
     private String region;
 
     @Option(
             names = "--priority",
             paramLabel = "N",
             description =
-                    "From 0 (the default) to 100. The voter with the highest priority is preferred as the leader.")
+                    "From 0 to 100. The voter with the highest priority is preferred as the leader. Default: that of the member it replaces, or 0.")
     private Integer priority;
 
     /** Reads the settings file, with these options in the place of the node's item in {@code members}. */

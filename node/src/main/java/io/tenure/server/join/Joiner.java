@@ -5,6 +5,8 @@ import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.MemberJoin;
+import io.tenure.protocol.proto.MemberRole;
+import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.server.NodeSecurity;
@@ -22,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -57,6 +60,9 @@ public final class Joiner {
     private final Settings provisional;
     private final Options options;
     private final PendingJoin pending;
+
+    /** Whether this run has registered the node, or has found it a learner. */
+    private boolean isNew;
 
     private String waitingFor = "";
     private Duration pause = PAUSE_MIN;
@@ -205,7 +211,7 @@ public final class Joiner {
                 settings.clusterId(),
                 settings.nodeId(),
                 becomesVoter() ? "" : ". To make it a voter, run \"kv members add " + settings.nodeId() + '"');
-        warnOfOtherPlacement(joined, settings);
+        isNew = true;
         for (int old : replaced(joined, settings)) {
             LOGGER.warn(
                     "this node does not get the history of node {}, which it replaces."
@@ -213,23 +219,6 @@ public final class Joiner {
                     old);
         }
         return settings;
-    }
-
-    /**
-     * Warns if this node's region or priority differs from that of the member it replaces. The region and the priority
-     * belong to a machine, so they are not inherited. Leaving them out by mistake can move the leader.
-     */
-    private void warnOfOtherPlacement(MembersReply joined, Settings settings) {
-        io.tenure.raft.Member self = settings.self().asVoter();
-        joined.getMembersList().stream()
-                .filter(old -> replaced(joined, settings).contains(old.getNodeId()))
-                .filter(old -> !old.getRegion().equals(self.region()) || old.getPriority() != self.priority())
-                .forEach(old -> LOGGER.warn(
-                        "node {}, which this node replaces, has another region or priority. To keep those, run \"kv members update {} --region '{}' --priority {}\"",
-                        old.getNodeId(),
-                        self.id(),
-                        old.getRegion(),
-                        old.getPriority()));
     }
 
     /**
@@ -262,14 +251,9 @@ public final class Joiner {
                 .toList();
         try (NodeSecurity security = new NodeSecurity(settings);
                 LeaderCalls calls = new LeaderCalls(settings.clusterId(), addresses, security.dialer())) {
-            MembersReply members = null;
-            while (members == null || !members.getDone()) {
-                members = calls.call(MembersRequest.getDefaultInstance())
-                        .flatMap(list -> calls.call(promotion(list, settings)))
-                        .orElse(null);
-                if (members == null || !members.getDone()) {
-                    await(members, calls);
-                }
+            change(calls, list -> promotion(list, settings));
+            if (isNew) {
+                disownPlacement(calls, settings.nodeId());
             }
             LOGGER.info(
                     "node {} is a voter{}",
@@ -283,12 +267,43 @@ public final class Joiner {
         }
     }
 
-    private MembersRequest promotion(MembersReply members, Settings settings) {
-        return MembersRequest.newBuilder()
-                .setBasedOn(members.getConfigurationIndex())
-                .addAdd(settings.nodeId())
-                .addAllRemove(replaced(members, settings))
-                .build();
+    /** Repeats a request, based on the current members, until the change is done. */
+    private void change(LeaderCalls calls, Function<MembersReply, MembersRequest.Builder> request)
+            throws InterruptedException {
+        MembersReply members = null;
+        while (members == null || !members.getDone()) {
+            members = calls.call(MembersRequest.getDefaultInstance())
+                    .flatMap(list -> calls.call(request.apply(list)
+                            .setBasedOn(list.getConfigurationIndex())
+                            .build()))
+                    .orElse(null);
+            if (members == null || !members.getDone()) {
+                await(members, calls);
+            }
+        }
+    }
+
+    private MembersRequest.Builder promotion(MembersReply members, Settings settings) {
+        isNew |= members.getMembersList().stream()
+                .anyMatch(member -> member.getNodeId() == settings.nodeId() && member.getRole() == MemberRole.LEARNER);
+        return MembersRequest.newBuilder().addAdd(settings.nodeId()).addAllRemove(replaced(members, settings));
+    }
+
+    /**
+     * Undoes an inheritance that {@code --priority 0} or an empty {@code --region} has declined. The list of members
+     * does not tell those from options that were left out.
+     */
+    private void disownPlacement(LeaderCalls calls, int id) throws InterruptedException {
+        MemberUpdate.Builder update = MemberUpdate.newBuilder().setNodeId(id);
+        if ("".equals(file.flags().region())) {
+            update.setRegion("");
+        }
+        if (Integer.valueOf(0).equals(file.flags().priority())) {
+            update.setPriority(0);
+        }
+        if (update.hasRegion() || update.hasPriority()) {
+            change(calls, _ -> MembersRequest.newBuilder().setUpdate(update));
+        }
     }
 
     /** Logs what the node waits for when that changes, and pauses. {@code reply} is null if no leader was found. */

@@ -10,11 +10,13 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Member;
 import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.PrefixText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +92,35 @@ final class ChangePlanTest {
 
         assertThat(next.idsOf(Member::holdsReadLease)).containsExactly(replaced == 0 ? 4 : 0);
         assertThat(next.member(replaced == 0 ? 4 : 0).readLeasePrefixes()).isEqualTo(prefixes);
+    }
+
+    /** The first members are voters, except for node 1. Those from 4 on are the learners that replace others. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            :0 :0     | add: 4 remove: 2               | eu:2 :0
+            us:0 :0   | add: 4 remove: 2               | us:2 :0
+            :9 :0     | add: 4 remove: 2               | eu:9 :0
+            :0 :0     | add: 4 remove: [1, 2]          | eu:2 :0
+            :0 :0     | add: [4, 5] remove: 2          | eu:2 :0
+            :0 us:0   | add: [4, 5] remove: [0, 2]     | eu:2 us:7
+            :0 :0     | add: 4                         | :0 :0
+            """)
+    void aReplacementInheritsTheRegionAndThePriorityThatItLacks(String learners, String request, String heirs)
+            throws Exception {
+        List<Member> members = new ArrayList<>();
+        for (String placement : ("us:7 :0 eu:2 asia:0 " + learners).split(" ", -1)) {
+            int id = members.size();
+            String[] parts = placement.split(":", -1);
+            members.add(member(id, id == 1 || id >= 4 ? Member.Role.LEARNER : Member.Role.VOTER)
+                    .withPlacement(parts[0], Integer.parseInt(parts[1])));
+        }
+        Configuration current = Configuration.founding(members.subList(0, 1)).withMembers(members);
+
+        Configuration next = ChangePlan.next(current, TextFormat.parse(request, MembersRequest.class), (_, _) -> false)
+                .orElseThrow();
+
+        assertThat(Stream.of(next.member(4), next.member(5)).map(heir -> heir.region() + ":" + heir.priority()))
+                .containsExactly(heirs.split(" ", -1));
     }
 
     @Test

@@ -24,7 +24,6 @@ import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.format.MetadataFiles;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
-import io.tenure.transport.LoggedLines;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -48,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes in this JVM that join each other. */
@@ -253,18 +253,26 @@ final class JoinerTest {
         assertThat(dataDir(1).resolve("joining.txt")).doesNotExist();
     }
 
-    @Test
-    void aReplacementWarnsThatItLacksThePriorityOfTheOldMember() throws Exception {
+    @ParameterizedTest
+    @CsvSource({",, eu, 7", "us,, us, 7", ", 3, eu, 3", "'', 0, '', 0"})
+    void aReplacementInheritsTheRegionAndThePriorityUnlessItStatesOthers(
+            String statedRegion, Integer statedPriority, String region, int priority) throws Exception {
         found();
-        assertThat(KvRun.of(client, "members", "update", "0", "--priority", "7").exitCode())
+        assertThat(KvRun.of(client, "members", "update", "0", "--region", "eu", "--priority", "7")
+                        .exitCode())
                 .isZero();
+        NewNodeSettings file = settings(1, "test", statedRegion, statedPriority);
+        Joiner joiner = new Joiner(new FileDisk(), file, new Joiner.Options(clients(1), List.of(0), false));
 
-        try (LoggedLines log = new LoggedLines()) {
-            new Joiner(new FileDisk(), settings(1, "test"), new Joiner.Options(clients(1), List.of(0), false))
-                    .register();
+        Settings settings = joiner.register();
+        running.put(1, TenureNode.start(settings));
+        joiner.promote(settings);
 
-            assertThat(log.lines()).anyMatch(line -> line.contains("kv members update 1 --region '' --priority 7"));
-        }
+        assertThat(client.members()).singleElement().satisfies(heir -> {
+            assertThat(heir.id()).isEqualTo(1);
+            assertThat(heir.region()).isEqualTo(region);
+            assertThat(heir.priority()).isEqualTo(priority);
+        });
     }
 
     @Test
@@ -405,13 +413,18 @@ final class JoinerTest {
     }
 
     private NewNodeSettings settings(int machine, String clusterId) throws IOException {
+        return settings(machine, clusterId, null, null);
+    }
+
+    private NewNodeSettings settings(int machine, String clusterId, String region, Integer priority)
+            throws IOException {
         Path file = Files.writeString(
                 directory.resolve(machine + ".yaml"),
                 "clusterId: " + clusterId + "\ndataDir: '" + dataDir(machine) + "'\n" + moreSettings);
         HostPort peer = new HostPort("127.0.0.1", ports.get(MACHINES + machine));
         return new NewNodeSettings(
                 file.toString(),
-                new NewNodeSettings.Flags(peer, clients(MACHINES).get(machine), null, null));
+                new NewNodeSettings.Flags(peer, clients(MACHINES).get(machine), region, priority));
     }
 
     private Path dataDir(int machine) {
