@@ -152,8 +152,8 @@ public record ClusterStatus(
         }
 
         private double meanMicros(Waits waits) {
-            boolean known = reads + writes > 0;
-            return (known ? reads : 1.0) * waits.readMeanMicros() + (known ? writes : 1.0) * waits.writeMeanMicros();
+            // The forecast includes 50 reads and 50 writes that are spread evenly over the voters.
+            return (reads + 50.0) * waits.readMeanMicros() + (writes + 50.0) * waits.writeMeanMicros();
         }
     }
 

@@ -378,7 +378,7 @@ class KvTest {
                 0     us-east1      93.0     100.0  126.0     133.0  2     fastest
                 1     europe-west1  83.0     155.0  176.0     248.0  0     leader
                 2     -             -        -      -         -      0     cannot become leader now
-                based on 300 recent reads and 100 recent writes
+                based on 300 recent reads and 100 recent writes, and on 100 requests spread evenly over the voters
                 """);
         assertThat(kv("placement", "-o", "json")).isZero();
         assertThat(out.toString())

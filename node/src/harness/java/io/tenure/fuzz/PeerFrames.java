@@ -13,6 +13,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.SnapshotChunk;
+import io.tenure.raft.TransferCause;
 import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
 import io.tenure.storage.entry.LineEncoder;
@@ -47,7 +48,7 @@ public final class PeerFrames {
                     case 5 -> snapshotReply(term);
                     case 6 -> repairRequest();
                     case 7 -> repairReply(term);
-                    case 8 -> new Message.TimeoutNow(term, release(term));
+                    case 8 -> new Message.TimeoutNow(term, release(term), TransferCause.OTHER);
                     case 9 -> new Message.LeaseRelease(term, release(choices.below((int) term + 1)));
                     case 12 ->
                         choices.flip()

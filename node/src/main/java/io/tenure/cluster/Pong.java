@@ -3,7 +3,11 @@ package io.tenure.cluster;
 import io.tenure.raft.PeerMessage;
 import java.util.List;
 
-/** The response to a {@link Ping}. It includes the round trips that the sender has measured to its peers. */
-public record Pong(long number, List<RoundTrip> roundTrips, HealthReport health) implements PeerMessage {
+/**
+ * The response to a {@link Ping}. It includes the round trips that the sender has measured to its peers.
+ *
+ * @param load null from version 0.11.0
+ */
+public record Pong(long number, List<RoundTrip> roundTrips, HealthReport health, PortLoad load) implements PeerMessage {
     public record RoundTrip(int peer, long nanos) {}
 }

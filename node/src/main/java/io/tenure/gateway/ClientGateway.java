@@ -7,6 +7,7 @@ import io.tenure.gateway.Tickets.Shape;
 import io.tenure.gateway.Tickets.Slot;
 import io.tenure.kv.watch.Watches;
 import io.tenure.model.request.BackupRead;
+import io.tenure.model.status.PortRequests;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
@@ -384,6 +385,10 @@ public final class ClientGateway implements Stage {
 
     public GatewayMeter meter() {
         return meter;
+    }
+
+    public PortRequests portRequests() {
+        return replica.published().placement().ports();
     }
 
     public NodeReports reports() {

@@ -16,9 +16,6 @@ import java.util.function.IntPredicate;
  * are grouped by their nearest member. Older requests weigh less. Confined to the network thread.
  */
 final class ClientOrigins {
-    /** The weight of a request decays exponentially, to about a third after this time. */
-    private static final double DECAY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     /** Bytes decay faster, because they must show what fills a link now. */
     private static final double BYTES_DECAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -63,7 +60,7 @@ final class ClientOrigins {
         }
         decay(now);
         groups.keySet().removeIf(id -> !isMember.test(id));
-        if (nearest < 0 || reads + writes == 0) {
+        if (nearest < 0 || reads + writes + writtenBytes == 0) {
             return;
         }
         Group group = groups.computeIfAbsent(nearest, id -> new Group());
@@ -78,7 +75,7 @@ final class ClientOrigins {
     }
 
     private void decay(long now) {
-        double factor = Math.exp(-(now - decayedAtNanos) / DECAY_NANOS);
+        double factor = Math.exp(-(now - decayedAtNanos) / ClientGroup.DECAY_NANOS);
         double bytesFactor = Math.exp(-(now - decayedAtNanos) / BYTES_DECAY_NANOS);
         decayedAtNanos = now;
         for (Group group : groups.values()) {

@@ -46,8 +46,9 @@ final class StatusRequests {
         // The client's count cannot be verified, so cap it at the requests that one connection can have in flight.
         reports.onFailed(Math.min(Integer.toUnsignedLong(request.getFailedRequests()), limits.ticketsPerClientMax()));
         if (request.getRoundTripsCount() > 0) {
-            origins.add(
-                    clock.nanoTime(), request.getRoundTripsList(), client.reads, client.writes, client.writtenBytes);
+            long reads = request.getForwards() ? 0 : client.reads;
+            long writes = request.getForwards() ? 0 : client.writes;
+            origins.add(clock.nanoTime(), request.getRoundTripsList(), reads, writes, client.writtenBytes);
             replica.published().placement().clients().set(origins.groups());
             replica.published().placement().writtenBytes().set(origins.writtenBytes());
             client.writtenBytes = 0;

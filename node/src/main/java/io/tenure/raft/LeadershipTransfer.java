@@ -23,13 +23,15 @@ final class LeadershipTransfer {
     private static final class Transfer {
         private final long ticket;
         private final int target;
+        private final TransferCause cause;
         private final long timeoutNanos;
         private long deadlineNanos;
         /** Whether the lease has been given up and TimeoutNow has been sent. */
         private boolean isTimeoutNowSent;
 
-        private Transfer(long ticket, int target, long now, long timeoutNanos) {
-            this.ticket = ticket;
+        private Transfer(Input.Transfer request, int target, long now, long timeoutNanos) {
+            this.ticket = request.ticket();
+            this.cause = request.cause();
             this.target = target;
             this.timeoutNanos = timeoutNanos;
             this.deadlineNanos = now + timeoutNanos;
@@ -152,7 +154,7 @@ final class LeadershipTransfer {
             if (node.isStopping) {
                 transfer.deadlineNanos = node.now + transfer.timeoutNanos; // The successor must sync its vote first.
             }
-            leader.transferTo(successor);
+            leader.transferTo(successor, transfer.cause);
         }
     }
 
@@ -180,8 +182,7 @@ final class LeadershipTransfer {
             long timeoutNanos = node.isStopping
                     ? 2 * node.timing().electionTimeoutMaxNanos()
                     : node.timing().electionTimeoutMinNanos();
-            transfer = new Transfer(
-                    request.ticket(), successor.peer, node.now, Math.min(request.patienceNanos(), timeoutNanos));
+            transfer = new Transfer(request, successor.peer, node.now, Math.min(request.patienceNanos(), timeoutNanos));
         }
         return refusal;
     }

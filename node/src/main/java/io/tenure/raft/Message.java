@@ -282,7 +282,7 @@ public sealed interface Message extends PeerMessage {
      *
      * @param release ends the sender's lease; the target forwards it to the voters
      */
-    record TimeoutNow(long term, Release release) implements Message {}
+    record TimeoutNow(long term, Release release, TransferCause cause) implements Message {}
 
     /**
      * Announces that the sender's leases have ended, because it stepped down or restarted (docs/internals/lease.md,

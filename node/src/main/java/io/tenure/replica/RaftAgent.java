@@ -342,6 +342,7 @@ final class RaftAgent implements Stage {
         raft.step(now, input);
         meter.onStep(input);
         leadership.onStep(now, input);
+        placement.onStep(now, input, raft);
         sessions.afterStep();
         if (input instanceof Input.SnapshotWritten written) {
             snapshots.onWritten(written.last(), written.bytes());

@@ -8,6 +8,7 @@ import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
 import io.tenure.config.SettingsTiming;
 import io.tenure.raft.Input;
+import io.tenure.raft.TransferCause;
 import io.tenure.server.metrics.NodeMetrics;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
@@ -301,7 +302,8 @@ public final class TenureNode implements NodeProcess {
     public void transferLeadership() {
         host.serving()
                 .ifPresent(open -> open.replica()
-                        .offerOptional(new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, Long.MAX_VALUE)));
+                        .offerOptional(new Input.Transfer(
+                                Input.NO_TICKET, Input.Transfer.ANY, Long.MAX_VALUE, TransferCause.OPERATOR)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.logic.request.Requests;
 import io.tenure.model.status.ClientGroup;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
@@ -84,6 +85,25 @@ final class ClientOriginsTest {
 
         node.gateway.onRequest(client, status(Collections.nCopies(65, roundTrip(0, 1))));
         assertThat(connection.sent.get(connection.sent.size() - 1).getOutcome()).isEqualTo(Outcome.INVALID);
+    }
+
+    @Test
+    void ofAnotherNodesClientsOnlyTheWrittenBytesAreCounted() {
+        GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, 100, 8, 4, 1000));
+        GatewayClient client = node.gateway.connect(GatewayFixture.CALLER, new GatewayFixture.FakeConnection());
+        client.writes = 3;
+        client.writtenBytes = 300;
+        StatusRequest report = Requests.FORWARDER_STATUS.toBuilder()
+                .addAllRoundTrips(roundTrips(20, 10, 30))
+                .build();
+
+        node.gateway.onRequest(
+                client, ClientRequest.newBuilder().setStatus(report).build());
+
+        assertThat(node.placement.clients().get())
+                .singleElement()
+                .satisfies(group -> assertThat(group.writes()).isZero());
+        assertThat(node.placement.writtenBytes().get()).containsExactly(Map.entry(1, 300L));
     }
 
     private static ClientRequest get() {

@@ -312,7 +312,7 @@ final class LeadershipTransferTest {
         TestNode follower = cluster.node(1);
         follower.turn(new Input.Stop(Long.MAX_VALUE));
         assertThat(follower.raft().hasResigned()).isTrue();
-        follower.receive(0, new Message.TimeoutNow(0, new Release(0, 0, 0)));
+        follower.receive(0, new Message.TimeoutNow(0, new Release(0, 0, 0), TransferCause.OTHER));
         follower.advanceMillis(2_000);
         assertThat(follower.raft().role()).isEqualTo(Role.FOLLOWER);
         assertThat(follower.raft().currentTerm()).isZero();
@@ -324,7 +324,7 @@ final class LeadershipTransferTest {
         TestNode next = cluster.elect(1);
         TestNode follower = cluster.node(2);
         long term = follower.raft().currentTerm();
-        follower.receive(0, new Message.TimeoutNow(0, new Release(0, 0, 0)));
+        follower.receive(0, new Message.TimeoutNow(0, new Release(0, 0, 0), TransferCause.OTHER));
         assertThat(follower.raft().currentTerm()).isEqualTo(term);
         assertThat(next.isLeader()).isTrue();
     }

@@ -242,7 +242,7 @@ final class SnapshotTest {
         follower.turn(new Input.ChunkStored(LAST, 10, true));
         follower.receive(1, Peers.append(2, LAST, 5));
         assertThat(lastAppendReply(1).capacity().lagging()).isTrue();
-        follower.receive(1, new Message.TimeoutNow(2, new Release(1, 2, 0)));
+        follower.receive(1, new Message.TimeoutNow(2, new Release(1, 2, 0), TransferCause.OTHER));
         follower.advanceMillis(10_000);
         assertThat(follower.raft().role()).isEqualTo(Role.FOLLOWER);
         assertThat(follower.sentOf(Message.RequestVote.class)).isEmpty();

@@ -24,7 +24,7 @@ final class TransferScenarioTest {
         cluster.settle();
         assertThat(cluster.inFlight(0, 1))
                 .extracting(Cluster.Packet::message)
-                .containsExactly(new Message.TimeoutNow(0, new Release(0, 0, 0)));
+                .containsExactly(new Message.TimeoutNow(0, new Release(0, 0, 0), TransferCause.OPERATOR));
         assertThat(old.publishedLease()).isNull();
         assertThat(old.isLeader()).isTrue();
 

@@ -22,10 +22,10 @@ public record EndReason(String code, String description) {
         EndReason shutdown = new EndReason("shutdown", node + " gave up leadership and stopped.");
         return switch (end) {
             case END_TRANSFER -> new EndReason("transfer", node + " handed over leadership on request.");
+            case END_LATENCY ->
+                new EndReason("placement", node + " handed over leadership to a node that serves the clients faster.");
             case END_PLACEMENT ->
-                new EndReason(
-                        "placement",
-                        node + " handed over leadership to a node that is preferred or closer to the clients.");
+                new EndReason("placement", node + " handed over leadership to a node that the settings prefer.");
             case END_CUT_LINK ->
                 new EndReason(
                         "cut_link",

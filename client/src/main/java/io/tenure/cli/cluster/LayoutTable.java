@@ -36,7 +36,9 @@ final class LayoutTable {
         }
         out.println();
         Answers.printRows(out, rows);
-        out.println("Each NODE column has the read / write latency in ms for a client next to that node.");
+        out.println("Each NODE column has the read / write latency in ms for an SDK client next to that node.");
+        out.println(
+                "A read through the leader's own etcd, Redis or HTTP port waits for a majority, unless it has a read lease.");
         out.println("A read at the leader waits up to READ WAIT ms if its key is being written.");
         out.println(
                 "Local voters do not survive the loss of the leader's region. docs/regions.md explains each layout.");

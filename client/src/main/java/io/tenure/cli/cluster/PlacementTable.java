@@ -56,10 +56,8 @@ final class PlacementTable {
                     remark(each, status.leader(), placement.fastest())));
         }
         Answers.printRows(out, rows);
-        out.println(
-                placement.reads() + placement.writes() > 0
-                        ? "based on " + placement.reads() + " recent reads and " + placement.writes() + " recent writes"
-                        : "no client has reported its latencies yet; assuming equal load near each node");
+        out.println("based on " + placement.reads() + " recent reads and " + placement.writes()
+                + " recent writes, and on 100 requests spread evenly over the voters");
         if (estimated.size() > 1) {
             out.println();
             Answers.printRows(

@@ -6,7 +6,7 @@ import java.util.List;
  * The current leader's forecast of how each member would perform as leader.
  *
  * @param outlooks one for each member, ordered by ID
- * @param reads the reads behind the forecast; with no reads or writes, clients are assumed to be spread evenly
+ * @param reads the recent reads of clients, without the requests that the forecast spreads evenly
  */
 public record Placement(
         List<Outlook> outlooks, long reads, long writes, boolean earlyCommit, List<LayoutForecast> layouts) {

@@ -5,8 +5,10 @@ import io.tenure.cluster.HealthReport.Majority;
 import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
+import io.tenure.cluster.PortLoad;
 import io.tenure.config.Settings;
 import io.tenure.model.status.OwnHealth;
+import io.tenure.model.status.PortRequests;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Raft;
@@ -27,10 +29,12 @@ public final class HealthMonitor {
     private final PeerPings pings;
     private final Consumer<OwnHealth> publish;
     private final FsyncTimes fsyncs;
+    private final RecentRequests requests;
     private final SaturatedLeaders saturated = new SaturatedLeaders();
     private ClusterHealth health = new ClusterHealth(List.of(), List.of(), Map.of(), 0);
 
-    HealthMonitor(Settings settings, PeerSender sender, Consumer<OwnHealth> publish) {
+    HealthMonitor(Settings settings, PeerSender sender, PortRequests ports, Consumer<OwnHealth> publish) {
+        requests = new RecentRequests(ports);
         this.publish = publish;
         self = settings.nodeId();
         fsyncs = new FsyncTimes(TimeUnit.MILLISECONDS.toNanos(settings.timing().electionTimeoutMaxMillis()));
@@ -60,6 +64,13 @@ public final class HealthMonitor {
         return pings.distances();
     }
 
+    /** The load on the ports of this node, and of each peer that reports it. */
+    SortedMap<Integer, PortLoad> portLoads(long now) {
+        SortedMap<Integer, PortLoad> loads = pings.loads(now);
+        loads.put(self, requests.load(now));
+        return loads;
+    }
+
     public FsyncTimes fsyncs() {
         return fsyncs;
     }
@@ -78,7 +89,7 @@ public final class HealthMonitor {
     public void receive(long now, int from, PeerMessage message, Raft raft) {
         onMessage(now, from);
         if (message instanceof Ping ping) {
-            pings.onPing(from, ping, ownReport(now, raft, health.majorityOf(self)));
+            pings.onPing(from, ping, ownReport(now, raft, health.majorityOf(self)), requests.load(now));
         } else if (message instanceof Pong pong) {
             pings.onPong(now, from, pong);
         } else {

@@ -39,14 +39,28 @@ public record Layout(
                 member -> member.holdsReadLease() && member.readLeasePrefixes().isAll());
     }
 
-    /** Returns the latency of a linearizable read of a key that is not being written. */
+    /** Returns the latency of the SDK's linearizable read of a key that is not being written. */
     public long readNanos(int near) {
-        boolean confirmsItself = near != leader && voters.contains(near) && voters.size() <= 3;
-        long nanos = trip(near, leader) + (quorumReads && !confirmsItself ? commitNanos() : 0);
+        long nanos = readAtLeaderNanos(near);
         for (int holder : holders) {
             nanos = Math.min(nanos, trip(near, holder));
         }
         return known(nanos);
+    }
+
+    /**
+     * The same through this member's etcd, Redis or HTTP port. At the leader, no second clock vouches for the lease.
+     */
+    long portReadNanos(int member) {
+        if (holders.contains(member)) {
+            return 0;
+        }
+        return known(member == leader ? ofMajority(voter -> trip(leader, voter)) : readAtLeaderNanos(member));
+    }
+
+    private long readAtLeaderNanos(int near) {
+        boolean confirmsItself = near != leader && voters.contains(near) && voters.size() <= 3;
+        return trip(near, leader) + (quorumReads && !confirmsItself ? commitNanos() : 0);
     }
 
     public long writeNanos(int near) {

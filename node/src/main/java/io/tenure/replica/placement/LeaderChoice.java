@@ -29,9 +29,9 @@ final class LeaderChoice {
      * A member counts as faster only if it would reduce client latency to at most this fraction of the latency with the
      * current leader.
      */
-    private static final double FASTER_SHARE = 0.8;
+    private static final double FASTER_SHARE = 0.9;
     /** A member counts as faster only if it would also save at least this much time. */
-    private static final double FASTER_NANOS = 1_000_000;
+    private static final double FASTER_NANOS = 5_000_000;
 
     /**
      * A member that might lead.

@@ -1,6 +1,7 @@
 package io.tenure.replica.placement;
 
 import io.tenure.cluster.PeerSender;
+import io.tenure.cluster.PortLoad;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsPlacement;
 import io.tenure.model.status.Placement;
@@ -13,6 +14,7 @@ import io.tenure.raft.Member;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.Successor;
+import io.tenure.raft.TransferCause;
 import io.tenure.replica.placement.LeaderChoice.Candidate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,9 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderPlacement {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderPlacement.class);
-
-    /** The fewest recent requests that locate the clients well enough to choose a leader by latency. */
-    private static final int REQUESTS_MIN = 100;
 
     private static final long COMPARE_EVERY_NANOS = 100_000_000;
 
@@ -47,11 +45,11 @@ public final class LeaderPlacement {
 
     private final SettingsPlacement wanted;
     private final Map<Integer, Integer> ranks = new HashMap<>();
-    private final boolean byLatency;
     private final boolean earlyCommit;
     private final boolean quorumReads;
     private final PlacementState published;
     private final LeaderChoice choice;
+    private final LeaderHold hold;
     private final HealthMonitor monitor;
     private final LeadershipLog leadership = new LeadershipLog();
     /** The members that could lead, which excludes learners. */
@@ -73,12 +71,12 @@ public final class LeaderPlacement {
 
     public LeaderPlacement(Settings settings, PlacementState published, PeerSender sender) {
         this.wanted = settings.placement();
-        this.byLatency = wanted.byLatency();
         this.earlyCommit = settings.earlyCommit();
         this.quorumReads = settings.quorumReads();
         this.published = published;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
-        this.monitor = new HealthMonitor(settings, sender, published.health()::set);
+        this.hold = new LeaderHold(settings.nodeId());
+        this.monitor = new HealthMonitor(settings, sender, published.ports(), published.health()::set);
     }
 
     /** Takes the regions and priorities from this configuration. */
@@ -97,7 +95,21 @@ public final class LeaderPlacement {
 
     /** Whether priority or latency may move leadership away from the present leader. */
     public boolean mayMove(Raft raft) {
-        return (byLatency && ids.size() > 1) || ranks.getOrDefault(raft.leader(), topRank) < topRank;
+        return (usesLatency(raft) && ids.size() > 1) || ranks.getOrDefault(raft.leader(), topRank) < topRank;
+    }
+
+    private boolean usesLatency(Raft raft) {
+        return wanted.byLatency();
+    }
+
+    /** Call it after the core has processed each input. */
+    public void onStep(long now, Input input, Raft raft) {
+        hold.onStep(now, input, raft.currentTerm());
+    }
+
+    /** A file that asks for {@code byLatency} has no holds. */
+    private long holdNanos(long now, Raft raft) {
+        return wanted.byLatency() ? 0 : hold.leftNanos(now, raft.currentTerm());
     }
 
     /**
@@ -131,6 +143,11 @@ public final class LeaderPlacement {
             evaluatedCommitIndex = Long.MAX_VALUE;
             comparedAtNanos = now;
             healthChoice = new HealthChoice(now, choice);
+            if (usesLatency(raft) && holdNanos(now, raft) > 0) {
+                LOGGER.info(
+                        "latency will not move leadership from this node for {} minutes",
+                        Math.ceilDiv(holdNanos(now, raft), TimeUnit.MINUTES.toNanos(1)));
+            }
         }
         if (raft.configuration().isJoint()) {
             healthChoice.pause();
@@ -158,8 +175,7 @@ public final class LeaderPlacement {
         if (move != null || !isEvaluationDue) {
             return move;
         }
-        successor = evaluate(now, raft, voter -> mayTakeOver(voter, rivals));
-        return successor == LeaderChoice.NOBODY ? null : new Move(transfer(), End.END_PLACEMENT, List.of());
+        return chooseByRankOrLatency(now, raft, rivals);
     }
 
     /** A pause that is too short to make a follower unfit would still cost it the leadership. */
@@ -184,8 +200,8 @@ public final class LeaderPlacement {
         return isAllowed;
     }
 
-    private Input transfer() {
-        return new Input.Transfer(Input.NO_TICKET, successor, Long.MAX_VALUE);
+    private Input transfer(TransferCause cause) {
+        return new Input.Transfer(Input.NO_TICKET, successor, Long.MAX_VALUE, cause);
     }
 
     private Move chooseByHealth(long now, Raft raft, Rivals rivals) {
@@ -217,14 +233,14 @@ public final class LeaderPlacement {
         successor = chosen;
         if (rivals.standing(chosen) != ClusterHealth.Standing.REACHES_MORE) {
             LOGGER.warn("transferring leadership to node {}: {}", chosen, fault);
-            return new Move(transfer(), cause, List.of());
+            return new Move(transfer(TransferCause.OTHER), cause, List.of());
         }
         List<Integer> unreached = health.reachedOnlyBy(chosen, raft.leader());
         LOGGER.warn(
                 "transferring leadership to node {}: this node's links to members {} are cut or flapping",
                 chosen,
                 unreached);
-        return new Move(transfer(), End.END_CUT_LINK, unreached);
+        return new Move(transfer(TransferCause.OTHER), End.END_CUT_LINK, unreached);
     }
 
     /** Whether each other voter could take over now. */
@@ -236,24 +252,49 @@ public final class LeaderPlacement {
         return fit;
     }
 
-    private int evaluate(long now, Raft raft, IntPredicate mayTakeOver) {
+    private Move chooseByRankOrLatency(long now, Raft raft, Rivals rivals) {
+        SortedMap<Integer, Candidate> candidates = evaluate(now, raft);
+        Candidate present = candidates.remove(raft.leader());
+        // No candidate is faster than a leader whose latency is unknown.
+        Candidate compared = holdNanos(now, raft) > 0 ? new Candidate(present.node(), true, Double.NaN) : present;
+        successor = choice.choose(now, compared, List.copyOf(candidates.values()), voter -> mayTakeOver(voter, rivals));
+        if (successor == LeaderChoice.NOBODY) {
+            return null;
+        }
+        if (ranks.get(successor) > ranks.get(present.node())) {
+            LOGGER.info(
+                    "transferring leadership to node {}: the settings prefer it, and it has been healthy for {} ms",
+                    successor,
+                    choice.settleMillis(successor));
+            return new Move(transfer(TransferCause.OTHER), End.END_PLACEMENT, List.of());
+        }
+        LOGGER.info(
+                "transferring leadership to node {}: requests would spend {} ms on the network on average, instead of {} ms",
+                successor,
+                TimeUnit.NANOSECONDS.toMillis((long) candidates.get(successor).waitNanos()),
+                TimeUnit.NANOSECONDS.toMillis((long) present.waitNanos()));
+        return new Move(transfer(TransferCause.LATENCY), End.END_LATENCY, List.of());
+    }
+
+    /** Publishes the forecast, and returns each voter as a candidate. */
+    private SortedMap<Integer, Candidate> evaluate(long now, Raft raft) {
         SortedMap<Integer, Boolean> fit = fitFollowers(raft);
         fit.put(raft.leader(), true);
         evaluatedAtNanos = now;
         evaluatedCommitIndex = raft.commitIndex();
 
         Distances distances = monitor.distances();
+        SortedMap<Integer, PortLoad> ports = monitor.portLoads(now);
         WaitForecast forecast = new WaitForecast(
                 ids,
                 Layout.holdersOfAllKeys(raft.configuration()),
                 distances,
                 published.clients().get(),
+                ports,
                 earlyCommit,
                 quorumReads);
-        boolean usesLatency = byLatency && forecast.reads() + forecast.writes() >= REQUESTS_MIN;
         List<Outlook> outlooks = new ArrayList<>();
-        List<Candidate> others = new ArrayList<>();
-        Candidate present = null;
+        SortedMap<Integer, Candidate> candidates = new TreeMap<>();
         for (Member member : members) {
             int id = member.id();
             Placement.Waits waits = forecast.of(id);
@@ -264,13 +305,9 @@ public final class LeaderPlacement {
                     fit.get(id),
                     waits,
                     forecast.ofReadLease(raft.leader(), id)));
-            double waitNanos = usesLatency && waits != null ? forecast.meanNanos(waits) : Double.NaN;
-            Candidate candidate = new Candidate(id, fit.get(id), waitNanos);
-            if (id == raft.leader()) {
-                present = candidate;
-            } else {
-                others.add(candidate);
-            }
+            // A node that reports no load runs version 0.11.0, which would neither keep a hold nor move on.
+            boolean counts = usesLatency(raft) && waits != null && ports.containsKey(id);
+            candidates.put(id, new Candidate(id, fit.get(id), counts ? forecast.meanNanos(waits) : Double.NaN));
         }
         published
                 .placement()
@@ -280,14 +317,6 @@ public final class LeaderPlacement {
                         Math.round(forecast.writes()),
                         earlyCommit,
                         LayoutForecasts.of(raft.configuration(), distances, raft.leader(), earlyCommit, quorumReads)));
-        int chosen = choice.choose(now, present, others, mayTakeOver);
-        if (chosen != LeaderChoice.NOBODY) {
-            LOGGER.info(
-                    "transferring leadership to node {}: it is preferred or closer"
-                            + " to the clients, and has been healthy for {} ms",
-                    chosen,
-                    choice.settleMillis(chosen));
-        }
-        return chosen;
+        return candidates;
     }
 }

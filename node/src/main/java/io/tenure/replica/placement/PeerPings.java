@@ -4,6 +4,7 @@ import io.tenure.cluster.HealthReport;
 import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
+import io.tenure.cluster.PortLoad;
 import io.tenure.protocol.LinkState;
 import io.tenure.raft.PeerMessage;
 import io.tenure.stage.LatencyHistogram;
@@ -81,10 +82,10 @@ final class PeerPings {
         return probe == null ? 0 : probe.silenceNanos(now);
     }
 
-    void onPing(int from, Ping ping, HealthReport own) {
+    void onPing(int from, Ping ping, HealthReport own, PortLoad load) {
         List<Pong.RoundTrip> roundTrips = new ArrayList<>();
         ownRoundTripNanos().forEach((peer, nanos) -> roundTrips.add(new Pong.RoundTrip(peer, nanos)));
-        outgoing.add(new Outgoing(from, new Pong(ping.number(), roundTrips, own)));
+        outgoing.add(new Outgoing(from, new Pong(ping.number(), roundTrips, own, load)));
     }
 
     void onPong(long now, int from, Pong pong) {
@@ -172,6 +173,18 @@ final class PeerPings {
             }
         });
         return reports;
+    }
+
+    /** The loads that the peers have recently reported, in a new map. A node of version 0.11.0 reports none. */
+    SortedMap<Integer, PortLoad> loads(long now) {
+        SortedMap<Integer, PortLoad> loads = new TreeMap<>();
+        newest.forEach((peer, received) -> {
+            if (now - received.nanos() <= LinkProbe.SILENCE_NANOS_MAX
+                    && received.pong().load() != null) {
+                loads.put(peer, received.pong().load());
+            }
+        });
+        return loads;
     }
 
     /** Combines this node's measurements with those that its peers have reported. */

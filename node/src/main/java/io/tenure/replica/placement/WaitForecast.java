@@ -1,5 +1,6 @@
 package io.tenure.replica.placement;
 
+import io.tenure.cluster.PortLoad;
 import io.tenure.model.status.ClientGroup;
 import io.tenure.model.status.Placement.ReadLeaseEffect;
 import io.tenure.model.status.Placement.Waits;
@@ -7,34 +8,43 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a
- * nearer follower with a read lease. A write costs the round trip to the leader, plus the leader's round trip to its
- * nearest majority or to the farthest follower with a read lease, whichever is longer. Early commit shortens it as
- * {@link Layout} predicts. With {@code quorumReads}, a read at the leader also waits for that majority. Disk and queue
- * times are assumed to be the same for any leader.
+ * Predicts the network latency for clients if a given member led. The SDK's read costs the round trip to the leader or
+ * to a nearer follower with a read lease. Its write costs the round trip to the leader, plus the leader's round trip to
+ * its nearest majority or to the farthest follower with a read lease, whichever is longer. Early commit shortens it as
+ * {@link Layout} predicts. With {@code quorumReads}, a read at the leader also waits for that majority. The clients of
+ * the other ports count as next to their member. Disk and queue times are assumed to be the same for any leader.
  */
 final class WaitForecast {
+    /**
+     * So many requests are added, half of them reads, and spread evenly over the ports of the voters. An idle cluster
+     * thus finds its center, and a few requests do not move it.
+     */
+    private static final double EVEN_REQUESTS = 100;
+
+    /** The requests through the etcd, Redis and HTTP ports of one member. */
+    private record Site(int member, double reads, double writes) {}
+
     private final List<Integer> members;
     private final List<Integer> holders;
     private final Distances distances;
     private final List<ClientGroup> groups;
+    private final List<Site> sites = new ArrayList<>();
     private final double reads;
     private final double writes;
     private final boolean earlyCommit;
     private final boolean quorumReads;
 
-    /**
-     * If the client groups have made no requests, the forecast assumes one client next to each member whose distances
-     * are known.
-     */
+    /** {@code members} are the voters, and {@code ports} may include learners. */
     WaitForecast(
             List<Integer> members,
             List<Integer> holders,
             Distances distances,
             List<ClientGroup> groups,
+            SortedMap<Integer, PortLoad> ports,
             boolean earlyCommit,
             boolean quorumReads) {
         this.quorumReads = quorumReads;
@@ -42,21 +52,23 @@ final class WaitForecast {
         this.holders = quorumReads ? List.of() : holders;
         this.members = members;
         this.distances = distances;
-        this.reads = groups.stream().mapToDouble(ClientGroup::reads).sum();
-        this.writes = groups.stream().mapToDouble(ClientGroup::writes).sum();
-        this.groups = reads + writes > 0 ? groups : oneAtEach(members, distances);
+        this.groups = groups.stream()
+                .filter(group -> group.reads() + group.writes() > 0)
+                .toList();
+        ports.forEach((member, load) -> sites.add(new Site(member, load.reads(), load.writes())));
+        sites.removeIf(site -> site.reads() + site.writes() == 0);
+        this.reads = groups.stream().mapToDouble(ClientGroup::reads).sum()
+                + sites.stream().mapToDouble(Site::reads).sum();
+        this.writes = groups.stream().mapToDouble(ClientGroup::writes).sum()
+                + sites.stream().mapToDouble(Site::writes).sum();
+        List<Integer> measured = members.stream()
+                .filter(member -> distances.toMajority(member, members) != Distances.UNKNOWN)
+                .toList();
+        double share = EVEN_REQUESTS / 2 / measured.size();
+        measured.forEach(member -> sites.add(new Site(member, share, share)));
     }
 
-    private static List<ClientGroup> oneAtEach(List<Integer> members, Distances distances) {
-        List<ClientGroup> groups = new ArrayList<>();
-        for (int member : members) {
-            if (distances.toMajority(member, members) != Distances.UNKNOWN) {
-                groups.add(new ClientGroup(member, 1, 1, new TreeMap<>()));
-            }
-        }
-        return groups;
-    }
-
+    /** The recent reads of real clients. */
     double reads() {
         return reads;
     }
@@ -71,7 +83,7 @@ final class WaitForecast {
         if (commitNanos == Distances.UNKNOWN) {
             return null;
         }
-        Layout layout = new Layout(distances, members, leader, holders, earlyCommit);
+        Layout layout = new Layout(distances, members, leader, holders, earlyCommit, quorumReads);
         Latencies forReads = new Latencies();
         Latencies forWrites = new Latencies();
         for (ClientGroup group : groups) {
@@ -79,19 +91,19 @@ final class WaitForecast {
             if (nanos == Distances.UNKNOWN) {
                 return null;
             }
-            // If there have been only reads or only writes, assume that the other kind comes from the same clients.
             forReads.add(
-                    quorumReads ? nanos + commitNanos : Math.min(nanos, nanosToNearestHolder(group)),
-                    reads > 0 ? group.reads() : group.reads() + group.writes());
-            forWrites.add(
-                    nanos - layout.earlyGainNanos(group.nearest()),
-                    writes > 0 ? group.writes() : group.reads() + group.writes());
+                    quorumReads ? nanos + commitNanos : Math.min(nanos, nanosToNearestHolder(group)), group.reads());
+            forWrites.add(nanos + commitNanos - layout.earlyGainNanos(group.nearest()), group.writes());
         }
-        return new Waits(
-                forReads.meanNanos(),
-                forReads.p99Nanos(),
-                forWrites.meanNanos() + commitNanos,
-                forWrites.p99Nanos() + commitNanos);
+        for (Site site : sites) {
+            long writeNanos = layout.writeNanos(site.member());
+            if (writeNanos == Distances.UNKNOWN) {
+                return null;
+            }
+            forReads.add(layout.portReadNanos(site.member()), site.reads());
+            forWrites.add(writeNanos, site.writes());
+        }
+        return new Waits(forReads.meanNanos(), forReads.p99Nanos(), forWrites.meanNanos(), forWrites.p99Nanos());
     }
 
     /**
@@ -111,6 +123,8 @@ final class WaitForecast {
             long toOther = distances.between(member, other);
             readNanos = toOther == Distances.UNKNOWN ? readNanos : Math.min(readNanos, toOther);
         }
+        // The leader's own ports gain, because they no longer wait for a majority.
+        readNanos = member == leader ? distances.toMajority(leader, members) : readNanos;
         return new ReadLeaseEffect(readNanos, Math.max(0, distanceNanos - withoutNanos));
     }
 
@@ -163,11 +177,11 @@ final class WaitForecast {
         }
     }
 
-    /** The mean latency of reads and writes together. Without recorded requests, both have the same weight. */
+    /** The mean latency of reads and writes together. */
     double meanNanos(Waits waits) {
-        return reads + writes > 0
-                ? (reads * waits.readMeanNanos() + writes * waits.writeMeanNanos()) / (reads + writes)
-                : (waits.readMeanNanos() + waits.writeMeanNanos()) / 2.0;
+        double allReads = reads + EVEN_REQUESTS / 2;
+        double allWrites = writes + EVEN_REQUESTS / 2;
+        return (allReads * waits.readMeanNanos() + allWrites * waits.writeMeanNanos()) / (allReads + allWrites);
     }
 
     /** The round trip that the clients have measured, or otherwise an estimate through their nearest member. */

@@ -18,6 +18,8 @@
  * </ol>
  *
  * <p>Without a fault, {@code LeaderChoice} follows the priorities and the latencies of {@code WaitForecast}. It also
- * doubles the waits for a member that has failed as leader.
+ * doubles the waits for a member that has failed as leader. The forecast counts the SDK clients that report to the
+ * leader, and the load on each member's other ports, which {@code RecentRequests} puts into the pongs.
+ * {@code LeaderHold} keeps latency from moving a leader that was just chosen.
  */
 package io.tenure.replica.placement;

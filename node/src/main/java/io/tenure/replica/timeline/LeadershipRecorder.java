@@ -10,6 +10,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.raft.TransferCause;
 import io.tenure.raft.lease.Lease;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +119,7 @@ public final class LeadershipRecorder {
         } else if (input instanceof Input.Removed) {
             cause = End.END_REMOVAL;
         } else if (input instanceof Input.Transfer transfer && cause == End.END_UNKNOWN && raft.holdsRequests()) {
-            cause = transfer.ticket() == Input.NO_TICKET ? End.END_PLACEMENT : End.END_TRANSFER;
+            cause = transfer.cause() == TransferCause.OPERATOR ? End.END_TRANSFER : End.END_PLACEMENT;
         }
     }
 

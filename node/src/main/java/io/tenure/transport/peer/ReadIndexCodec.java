@@ -9,6 +9,7 @@ import io.tenure.cluster.HealthReport;
 import io.tenure.cluster.HealthReport.Majority;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
+import io.tenure.cluster.PortLoad;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.LinkState;
 import io.tenure.protocol.proto.AppendEntry;
@@ -40,6 +41,11 @@ final class ReadIndexCodec {
         pong.roundTrips()
                 .forEach(each -> reply.addRoundTrips(
                         RoundTrip.newBuilder().setNodeId(each.peer()).setMicros(each.nanos() / NANOS_PER_MICRO)));
+        if (pong.load() != null) {
+            reply.getPortLoadBuilder()
+                    .setReads(pong.load().reads())
+                    .setWrites(pong.load().writes());
+        }
         return reply.setHealth(encode(pong.health())).build();
     }
 
@@ -92,7 +98,11 @@ final class ReadIndexCodec {
             long micros = Math.min(each.getMicros(), Limits.ROUND_TRIP_MICROS_MAX);
             roundTrips.add(new Pong.RoundTrip(each.getNodeId(), micros * NANOS_PER_MICRO));
         }
-        return new Pong(reply.getNumber(), roundTrips, decode(reply.getHealth()));
+        PortLoad load =
+                new PortLoad(reply.getPortLoad().getReads(), reply.getPortLoad().getWrites());
+        atLeast(what, "reads", load.reads(), 0);
+        atLeast(what, "writes", load.writes(), 0);
+        return new Pong(reply.getNumber(), roundTrips, decode(reply.getHealth()), reply.hasPortLoad() ? load : null);
     }
 
     static ReadIndex encode(Message.ReadIndex question) {

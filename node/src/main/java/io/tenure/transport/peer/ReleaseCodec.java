@@ -7,6 +7,7 @@ import static io.tenure.transport.peer.FieldChecks.term;
 import io.tenure.protocol.proto.LeaseRelease;
 import io.tenure.protocol.proto.TimeoutNow;
 import io.tenure.raft.Message;
+import io.tenure.raft.TransferCause;
 import io.tenure.raft.lease.Release;
 
 /** The part of {@link PeerCodec} for the messages that end a lease early. */
@@ -18,6 +19,7 @@ final class ReleaseCodec {
                 .setTerm(timeout.term())
                 .setLeaderId(self)
                 .setRelease(encode(timeout.release()))
+                .setCause(TimeoutNow.Cause.valueOf(timeout.cause().name()))
                 .build();
     }
 
@@ -31,7 +33,12 @@ final class ReleaseCodec {
         if (release.term() != timeout.getTerm()) {
             throw malformed(what, "a release of term " + release.term() + " in term " + timeout.getTerm());
         }
-        return new Message.TimeoutNow(timeout.getTerm(), release);
+        TransferCause cause = switch (timeout.getCause()) {
+            case OPERATOR -> TransferCause.OPERATOR;
+            case LATENCY -> TransferCause.LATENCY;
+            case OTHER, UNRECOGNIZED -> TransferCause.OTHER;
+        };
+        return new Message.TimeoutNow(timeout.getTerm(), release, cause);
     }
 
     static LeaseRelease encode(Message.LeaseRelease released) {

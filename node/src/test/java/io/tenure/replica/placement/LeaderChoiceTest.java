@@ -76,9 +76,10 @@ final class LeaderChoiceTest {
 
     @Test
     void amongEqualRanksAClearlyLowerLatencyWins() {
-        assertThat(chosenByWait(100, 81)).isEqualTo(LeaderChoice.NOBODY);
-        assertThat(chosenByWait(100, 79)).isEqualTo(1);
-        assertThat(chosenByWait(1, 0.5)).as("half a millisecond").isEqualTo(LeaderChoice.NOBODY);
+        assertThat(chosenByWait(200, 181)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(chosenByWait(200, 179)).isEqualTo(1);
+        assertThat(chosenByWait(10, 5.1)).as("less than 5 ms").isEqualTo(LeaderChoice.NOBODY);
+        assertThat(chosenByWait(10, 4.9)).isEqualTo(1);
         assertThat(chosenByWait(UNKNOWN, 1)).isEqualTo(LeaderChoice.NOBODY);
         assertThat(chosenByWait(100, UNKNOWN)).isEqualTo(LeaderChoice.NOBODY);
     }

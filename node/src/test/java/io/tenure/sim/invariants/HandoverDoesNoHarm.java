@@ -20,8 +20,13 @@ public final class HandoverDoesNoHarm extends Invariant {
     /** A fault counts as new for this long, which the members need to measure and report it. */
     private static final long NEW_FAULT_NANOS = 5000 * MILLI;
 
-    private static final Set<End> HANDOVERS =
-            Set.of(End.END_PLACEMENT, End.END_CUT_LINK, End.END_BAD_LINKS, End.END_SLOW_DISK, End.END_SATURATED_LINKS);
+    private static final Set<End> HANDOVERS = Set.of(
+            End.END_LATENCY,
+            End.END_PLACEMENT,
+            End.END_CUT_LINK,
+            End.END_BAD_LINKS,
+            End.END_SLOW_DISK,
+            End.END_SATURATED_LINKS);
 
     private final World world;
     private final LastingFaults faults;

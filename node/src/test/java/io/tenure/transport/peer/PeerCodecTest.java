@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.cluster.HealthReport;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
+import io.tenure.cluster.PortLoad;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.model.ByteStrings;
 import io.tenure.protocol.LinkState;
@@ -16,6 +17,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
+import io.tenure.raft.TransferCause;
 import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
 import io.tenure.storage.entry.LineEncoder;
@@ -59,7 +61,7 @@ class PeerCodecTest {
         Release stopped = new Release(SENDER, 7, Release.ALL_EPOCHS);
         List<PeerMessage> messages = List.of(
                 new Message.RequestVote(8, false, new EntryId(9, 6), new Release(2, 7, 3)),
-                new Message.TimeoutNow(7, new Release(SENDER, 7, 3)),
+                new Message.TimeoutNow(7, new Release(SENDER, 7, 3), TransferCause.LATENCY),
                 new Message.LeaseRelease(7, stopped),
                 new Message.LeaseRelease(9, stopped));
 
@@ -73,8 +75,8 @@ class PeerCodecTest {
     void leaseReleasesWithAnImpossibleHolderTermOrEpochAreRefused() {
         List<PeerMessage> messages = List.of(
                 new Message.RequestVote(7, false, new EntryId(9, 6), new Release(2, 7, 3)),
-                new Message.TimeoutNow(7, new Release(2, 7, 3)),
-                new Message.TimeoutNow(7, new Release(SENDER, 6, 3)),
+                new Message.TimeoutNow(7, new Release(2, 7, 3), TransferCause.LATENCY),
+                new Message.TimeoutNow(7, new Release(SENDER, 6, 3), TransferCause.LATENCY),
                 new Message.LeaseRelease(7, new Release(2, 7, 3)),
                 new Message.LeaseRelease(7, new Release(SENDER, 8, 3)),
                 new Message.LeaseRelease(7, new Release(SENDER, 7, -1)));
@@ -120,7 +122,8 @@ class PeerCodecTest {
                 new Pong(
                         1,
                         List.of(new Pong.RoundTrip(2, 35_000_000)),
-                        new HealthReport(Map.of(), HealthReport.UNKNOWN, false, true, HealthReport.Majority.SLOW)),
+                        new HealthReport(Map.of(), HealthReport.UNKNOWN, false, true, HealthReport.Majority.SLOW),
+                        new PortLoad(7, 9)),
                 new Pong(
                         1,
                         List.of(),
@@ -139,7 +142,8 @@ class PeerCodecTest {
                                 500_000_000,
                                 true,
                                 false,
-                                HealthReport.Majority.FAST)),
+                                HealthReport.Majority.FAST),
+                        null),
                 new Message.AppendEntryReply(4, 12, true, false, 0, 0, new EntryId(3, 2), false));
 
         for (PeerMessage message : messages) {
