@@ -73,7 +73,6 @@ profile: lan
 # heartbeatMillis: 50
 # leaseMillis: 350
 # electionTimeoutMillis: {min: 400, max: 700}
-# adaptiveTiming: false
 # strictLease: false
 
 # Turn this on if the machines can be suspended or live-migrated (docs/guarantees.md#quorum-reads).

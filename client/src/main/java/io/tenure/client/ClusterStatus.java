@@ -60,7 +60,7 @@ public record ClusterStatus(
      * @param lastIndex the index of the last entry in its log
      * @param commitIndex the index of the last entry that it knows to be committed
      * @param appliedIndex the index of the last entry that it has applied
-     * @param timing its current timing, which adaptive timing may change, or empty if the node has not reported it
+     * @param timing the timing that it uses now, or empty if the node has not reported it
      * @param trouble a problem that limits the node, such as a full disk, or an empty string if there is none
      * @param numbers further metrics, by name. It is empty if the caller lacks the monitor role.
      */

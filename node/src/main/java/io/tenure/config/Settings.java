@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param dataDir the parent of the nodes' data directories
  * @param preallocateLog whether the active log segment is padded with spaces, so that most fsyncs only overwrite
  * @param profile supplies the timing that the file does not set
- * @param adaptiveTiming whether the timing only starts with these values and then adapts to measured round trips
+ * @param timing with the profile {@code auto}, that of {@code lan}; the core has the timing in force
  * @param strictLease whether the leader refuses both reads and writes without a lease
  * @param quorumReads whether this node has a majority confirm every linearizable read, instead of trusting its clock
  * @param earlyCommit whether, while this node leads, distant followers may confirm writes to their nearby clients
@@ -50,10 +50,9 @@ public record Settings(
         boolean preallocateLog,
         Profile profile,
         Timing timing,
-        boolean adaptiveTiming,
         boolean strictLease,
         boolean quorumReads,
-        boolean earlyCommit,
+        ByTiming<Boolean> earlyCommit,
         double clockDriftMax,
         int expiryGraceMillis,
         Threading threading,
@@ -121,6 +120,8 @@ public record Settings(
 
     /** A preset of timing values for a kind of network. */
     public enum Profile {
+        /** The timing of {@link #LAN} or {@link #GEO}, by the distances between the voters. */
+        AUTO,
         /** One data centre. */
         LAN,
         /** Regions up to 300 ms apart. */
@@ -303,12 +304,16 @@ public record Settings(
         return new Parameters(
                 nodeId,
                 founding,
-                new io.tenure.raft.Timing(
-                        TimeUnit.MILLISECONDS.toNanos(timing.heartbeatMillis),
+                io.tenure.raft.Timing.ofMillis(
+                        timing.heartbeatMillis,
                         timing.leaseMillis,
-                        TimeUnit.MILLISECONDS.toNanos(timing.electionTimeoutMinMillis),
-                        TimeUnit.MILLISECONDS.toNanos(timing.electionTimeoutMaxMillis)),
-                adaptiveTiming,
+                        timing.electionTimeoutMinMillis,
+                        timing.electionTimeoutMaxMillis),
+                switch (profile) {
+                    case AUTO -> Parameters.TimingMode.AUTO;
+                    case GEO -> Parameters.TimingMode.GEO;
+                    case LAN, ASSIGNMENT -> Parameters.TimingMode.OTHER;
+                },
                 timing.fastFailover,
                 new ClockDrift(clockDriftMax),
                 strictLease,
@@ -337,7 +342,8 @@ public record Settings(
         security.ifPresent(tls -> text.append(tls.summary()).append('\n'));
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", ioThreads " + ioThreads + ", log level " + lower(logLevel)
-                + (earlyCommit ? ", earlyCommit" : "") + (quorumReads ? ", quorumReads" : "")
+                + (earlyCommit.geo() ? ", earlyCommit" + earlyCommit.condition() : "")
+                + (quorumReads ? ", quorumReads" : "")
                 + (preallocateLog ? ", preallocateLog" : "")
                 + (expiryGraceMillis > 0 ? ", expiry grace " + expiryGraceMillis + " ms" : "")
                 + "\n");
@@ -355,10 +361,11 @@ public record Settings(
 
     /** The part of the {@link #summary} that decides how soon a lost leader is replaced; one line. */
     public String timingSummary() {
-        return "profile " + lower(profile) + (adaptiveTiming ? ", adaptiveTiming, beginning with" : ":") + " heartbeat "
-                + timing.heartbeatMillis + " ms, lease "
-                + timing.leaseMillis + " ms, election timeout " + timing.electionTimeoutMinMillis + ".."
-                + timing.electionTimeoutMaxMillis + " ms, clock drift up to " + clockDriftMax + ", "
+        String times = profile == Profile.AUTO
+                ? "the timing of lan or geo, by the distances between the voters"
+                : "heartbeat " + timing.heartbeatMillis + " ms, lease " + timing.leaseMillis + " ms, election timeout "
+                        + timing.electionTimeoutMinMillis + ".." + timing.electionTimeoutMaxMillis + " ms";
+        return "profile " + lower(profile) + ": " + times + ", clock drift up to " + clockDriftMax + ", "
                 + (strictLease ? "strictLease" : "no strictLease") + (timing.fastFailover ? ", fast failover" : "");
     }
 

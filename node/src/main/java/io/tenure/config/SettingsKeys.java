@@ -20,7 +20,6 @@ public final class SettingsKeys {
             "heartbeatMillis",
             "leaseMillis",
             "electionTimeoutMillis",
-            "adaptiveTiming",
             "strictLease",
             "quorumReads",
             "earlyCommit",
@@ -110,6 +109,9 @@ public final class SettingsKeys {
 
     /** Returns advice for the unknown setting {@code key} under {@code prefix}. */
     static String advice(String prefix, String key, List<String> known) {
+        if (prefix.isEmpty() && key.equals("adaptiveTiming")) {
+            return "delete it: without a profile and times of its own, a cluster chooses its timing itself";
+        }
         int dot = key.indexOf('.');
         String parent = dot < 0 ? null : nearest(key.substring(0, dot), TOP);
         if (parent != null && GROUPS.containsKey(parent + ".")) {

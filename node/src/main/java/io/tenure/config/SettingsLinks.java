@@ -6,7 +6,7 @@ package io.tenure.config;
  * @param congestionControl the TCP algorithm of the connections that this node opens
  * @param compress whether entries and snapshots for members in other regions are compressed
  */
-public record SettingsLinks(CongestionControl congestionControl, boolean compress) {
+public record SettingsLinks(ByTiming<CongestionControl> congestionControl, boolean compress) {
     /** The choices of {@code links.congestionControl}. */
     public enum CongestionControl {
         /** The operating system's default. */
@@ -16,16 +16,21 @@ public record SettingsLinks(CongestionControl congestionControl, boolean compres
     }
 
     static SettingsLinks read(SettingsSection section, Settings.Profile profile) {
-        CongestionControl fallback = profile == Settings.Profile.GEO ? CongestionControl.BBR : CongestionControl.SYSTEM;
-        return new SettingsLinks(section.choice("congestionControl", fallback), section.bool("compress", false));
+        ByTiming<CongestionControl> algorithm = ByTiming.read(
+                profile,
+                each -> section.choice(
+                        "congestionControl",
+                        each == Settings.Profile.GEO ? CongestionControl.BBR : CongestionControl.SYSTEM));
+        return new SettingsLinks(algorithm, section.bool("compress", false));
     }
 
-    public boolean usesBbr() {
-        return congestionControl == CongestionControl.BBR;
+    public boolean usesBbr(boolean hasGeoTiming) {
+        return congestionControl.get(hasGeoTiming) == CongestionControl.BBR;
     }
 
     String summary() {
-        return "links to members use " + (usesBbr() ? "BBR" : "the system's congestion control")
+        return "links to members use "
+                + (usesBbr(true) ? "BBR" + congestionControl.condition() : "the system's congestion control")
                 + (compress ? ", with compression between regions" : ", without compression");
     }
 }

@@ -97,7 +97,7 @@ final class SettingsParser {
                 top.matching("clusterId", true, CLUSTER_ID, "1..64 letters, digits, dots, dashes, underscores");
         List<Member> members = readMembers.get();
         String dataDir = SettingsPaths.dataDir(top);
-        Profile profile = top.choice("profile", Profile.LAN);
+        Profile profile = SettingsTiming.profile(top);
         double clockDriftMax = top.fraction("clockDriftMax", CLOCK_DRIFT_MAX, "0", "0.2");
         SettingsTiming durations = new SettingsTiming(top, profile, clockDriftMax);
         Timing timing = durations.timing();
@@ -128,10 +128,9 @@ final class SettingsParser {
                 top.bool("preallocateLog", false),
                 profile,
                 timing,
-                durations.adaptive(),
                 strictLease,
                 quorumReads,
-                earlyCommit(strictLease),
+                ByTiming.read(profile, each -> earlyCommit(each, strictLease)),
                 clockDriftMax,
                 top.whole("expiryGraceMillis", 0, 0, 60_000),
                 top.choice("threading", Threading.SHARED),
@@ -174,8 +173,8 @@ final class SettingsParser {
         }
     }
 
-    private boolean earlyCommit(boolean strictLease) {
-        boolean earlyCommit = top.bool("earlyCommit", false);
+    private boolean earlyCommit(Profile profile, boolean strictLease) {
+        boolean earlyCommit = top.bool("earlyCommit", profile == Profile.GEO && !strictLease);
         if (earlyCommit && strictLease) {
             String origin = top.has("strictLease") ? "strictLease" : "strictLease, which the profile assignment sets,";
             throw top.refuse(

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  * @param byLatency whether, among members of equal rank, leadership moves to one with clearly lower client latency
  * @param byHealth whether leadership moves away from a member with cut or bad links, or with a slow disk
  */
-public record SettingsPlacement(String preferredRegion, int settleMillis, boolean byLatency, boolean byHealth) {
+public record SettingsPlacement(
+        String preferredRegion, int settleMillis, boolean byLatency, ByTiming<Boolean> byHealth) {
     static final Pattern REGION = ConfigurationText.REGION;
     static final String REGION_ALLOWED = "1..64 letters, digits, dots, dashes, underscores";
     static final int PRIORITY_MAX = ConfigurationText.PRIORITY_MAX;
@@ -48,7 +49,7 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
                         electionTimeoutMaxMillis,
                         SETTLE_MILLIS_MAX),
                 section.bool("byLatency", false),
-                section.bool("byHealth", profile == Settings.Profile.GEO));
+                ByTiming.read(profile, each -> section.bool("byHealth", each == Settings.Profile.GEO)));
     }
 
     /** Returns a member's rank. A higher rank is preferred as the leader. */
@@ -64,12 +65,12 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
                         .count()
                 > 1;
         String wanted = preferredRegion != null ? "in " + preferredRegion : "of the highest priority";
-        String leaves = "leaves a member with cut or bad links or a slow disk";
+        String leaves = "leaves a member with cut or bad links or a slow disk" + byHealth.condition();
         if (!ranked && !byLatency) {
-            return byHealth ? "leadership " + leaves : "leadership is not moved automatically";
+            return byHealth.geo() ? "leadership " + leaves : "leadership is not moved automatically";
         }
         return "leadership returns to a member " + (ranked ? wanted : "") + (ranked && byLatency ? ", " : "")
                 + (byLatency ? "near the clients" : "") + " that has been healthy for " + settleMillis + " ms"
-                + (byHealth ? ", and " + leaves : "");
+                + (byHealth.geo() ? ", and " + leaves : "");
     }
 }

@@ -28,7 +28,7 @@ public record SettingsRedis(
         int clusterPort,
         String bindAddress,
         boolean optional,
-        int timeoutMillis,
+        ByTiming<Integer> timeoutMillis,
         int readOnlyStalenessMillis,
         Map<Integer, String> databases,
         boolean keyspaceNotifications,
@@ -47,7 +47,8 @@ public record SettingsRedis(
                 ports.read(section, "clusterPort"),
                 SettingsPorts.bindAddress(section),
                 section.bool("optional", false),
-                section.whole("timeoutMillis", defaultTimeoutMillis(profile), 100, HOUR_MILLIS),
+                ByTiming.read(
+                        profile, each -> section.whole("timeoutMillis", defaultTimeoutMillis(each), 100, HOUR_MILLIS)),
                 section.whole("readOnlyStalenessMillis", 0, 0, HOUR_MILLIS),
                 readDatabases(section.section("databases", DATABASE_NUMBERS, "a key prefix for any of the numbers ")),
                 section.bool("keyspaceNotifications", true),
@@ -62,7 +63,7 @@ public record SettingsRedis(
      */
     private static int defaultTimeoutMillis(Settings.Profile profile) {
         return switch (profile) {
-            case LAN -> 1_500;
+            case AUTO, LAN -> 1_500;
             case GEO -> 5_000;
             case ASSIGNMENT -> 15_000;
         };

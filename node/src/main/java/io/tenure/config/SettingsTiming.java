@@ -4,8 +4,8 @@ import io.tenure.config.Settings.Profile;
 import io.tenure.config.Settings.Timing;
 import io.tenure.raft.lease.ClockDrift;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Resolves the timing from the profile and the file's overrides, and checks the rules between the values. */
 public final class SettingsTiming {
@@ -23,6 +23,8 @@ public final class SettingsTiming {
 
     private static final int ASSIGNMENT_HEARTBEAT_MILLIS_MAX = 1000;
 
+    private static final List<String> OWN_TIMES = List.of("heartbeatMillis", "leaseMillis", "electionTimeoutMillis");
+
     private final SettingsSection top;
     private final Profile profile;
     private final double clockDriftMax;
@@ -31,6 +33,20 @@ public final class SettingsTiming {
         this.top = top;
         this.profile = profile;
         this.clockDriftMax = clockDriftMax;
+    }
+
+    /** A file with times of its own keeps exactly its timing, so the node then chooses nothing. */
+    static Profile profile(SettingsSection top) {
+        Optional<String> own = OWN_TIMES.stream().filter(top::has).findFirst();
+        Profile profile = top.choice("profile", own.isPresent() ? Profile.LAN : Profile.AUTO);
+        if (profile == Profile.AUTO && own.isPresent()) {
+            throw top.refuse(
+                    "profile",
+                    "auto",
+                    "it chooses the timing itself, but the file sets " + own.get(),
+                    "lan, geo, assignment, or auto without " + own.get());
+        }
+        return profile;
     }
 
     Timing timing() {
@@ -48,24 +64,7 @@ public final class SettingsTiming {
 
     /** Only the unchanged profile geo has it. A file with its own timing may rely on that timing to tolerate pauses. */
     private boolean hasFastFailover() {
-        return profile == Profile.GEO
-                && Stream.of("heartbeatMillis", "leaseMillis", "electionTimeoutMillis")
-                        .noneMatch(top::has)
-                && !adaptive()
-                && !top.bool("strictLease", false);
-    }
-
-    /** Returns whether timing adapts to measured round trips. The assignment profile requires a fixed lease. */
-    boolean adaptive() {
-        boolean adaptive = top.bool("adaptiveTiming", false);
-        if (adaptive && profile == Profile.ASSIGNMENT) {
-            throw top.refuse(
-                    "adaptiveTiming",
-                    "true",
-                    "the profile assignment has leases of a fixed length",
-                    "false, or profile lan or geo");
-        }
-        return adaptive;
+        return profile == Profile.GEO && OWN_TIMES.stream().noneMatch(top::has) && !top.bool("strictLease", false);
     }
 
     /**
@@ -149,7 +148,7 @@ public final class SettingsTiming {
 
     private int defaultLease() {
         return switch (profile) {
-            case LAN -> 350;
+            case AUTO, LAN -> 350;
             case GEO -> hasFastFailover() ? 1000 : 1200;
             case ASSIGNMENT -> 8000;
         };
@@ -157,7 +156,7 @@ public final class SettingsTiming {
 
     private int defaultHeartbeat(int lease) {
         return switch (profile) {
-            case LAN -> 50;
+            case AUTO, LAN -> 50;
             case GEO -> 150;
             case ASSIGNMENT -> Math.min(ASSIGNMENT_HEARTBEAT_MILLIS_MAX, lease / 4);
         };
@@ -165,7 +164,7 @@ public final class SettingsTiming {
 
     private int defaultElectionMin() {
         return switch (profile) {
-            case LAN -> 400;
+            case AUTO, LAN -> 400;
             case GEO -> 1400;
             case ASSIGNMENT -> 5000;
         };
@@ -173,7 +172,7 @@ public final class SettingsTiming {
 
     private int defaultElectionMax() {
         return switch (profile) {
-            case LAN -> 700;
+            case AUTO, LAN -> 700;
             case GEO -> 2200;
             case ASSIGNMENT -> 10_000;
         };

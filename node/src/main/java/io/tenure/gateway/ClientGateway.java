@@ -234,6 +234,7 @@ public final class ClientGateway implements Stage {
                 .setWrittenKeyBytesMax(limits.keyBytesMax())
                 .setAwaitsApplied(true)
                 .setEarlyCommit(replica.published().earlyCommit())
+                .setHasGeoTiming(replica.published().hasGeoTiming())
                 .build();
     }
 

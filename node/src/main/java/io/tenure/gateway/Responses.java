@@ -400,6 +400,8 @@ final class Responses {
                 .setClusterId(cluster.clusterId())
                 .setCommitIndex(status.commitIndex())
                 .setRemoved(members.isRemoved())
+                .setEarlyCommit(replica.published().earlyCommit())
+                .setHasGeoTiming(replica.published().hasGeoTiming())
                 .setConfigurationIndex(members.committed().position().index())
                 .setNextNodeId(members.committed().nextId());
         for (var member : members.current().members()) {

@@ -90,15 +90,9 @@ final class Candidate implements RoleState {
         return node.now - deadlineNanos >= 0;
     }
 
-    /** Whether this is a real election, not a pre-vote, and fewer than a quorum have replied. */
-    boolean isUnanswered() {
-        return !preVote && !node.configuration().isQuorum(voter -> votes.contains(voter) || denials.contains(voter));
-    }
-
     /** Ends a successful election, and returns the old leases that the new leader must wait for. */
     OldLeaseWait win() {
         node.quickElection.end();
-        node.adaptiveTiming.onElected(node.now - sinceNanos);
         return wait;
     }
 
@@ -145,7 +139,7 @@ final class Candidate implements RoleState {
         }
         if (!mayWinWithOneAbsent) {
             // A leader that was only paused denies its vote, and may be much nearer than the voter that decides.
-            long awaitedUntilNanos = node.parameters.fastFailover() ? sinceNanos + node.suspicionNanos() : node.now;
+            long awaitedUntilNanos = node.hasFastFailover() ? sinceNanos + node.suspicionNanos() : node.now;
             long retryNanos = Math.max(node.now, awaitedUntilNanos) + node.quickElection.drawRetryNanos();
             deadlineNanos = Math.min(deadlineNanos, retryNanos);
         }

@@ -21,7 +21,7 @@ final class Follower implements RoleState {
     /** Whether this node has stepped aside as leader, and is giving the others time to replace it. */
     private boolean isPostponed;
 
-    /** Whether fast failover applies to the current leader. */
+    /** Whether fast failover, if the timing has it, applies to the current leader. */
     private boolean suspectsEarly;
 
     /** The last index up to which a consistency check has proved that this log matches the leader's. */
@@ -74,9 +74,9 @@ final class Follower implements RoleState {
 
     /** A leader that requests no lease is handing over, and its silence is then expected. */
     private void onLeaderHeard(long leaseMillis) {
-        node.adaptiveTiming.follow(leaseMillis);
+        node.timingChoice.follow(node.leader, leaseMillis);
         resetElectionTimer();
-        if (suspectsEarly && leaseMillis > 0) {
+        if (node.hasFastFailover() && suspectsEarly && leaseMillis > 0) {
             suspectAtNanos = node.now + node.suspicionNanos(leaseMillis);
         }
     }

@@ -41,7 +41,7 @@ final class LostTerms {
     }
 
     void onHeard(int peer) {
-        if (node.parameters.fastFailover() && heardNanos.put(peer, node.now) == null) {
+        if (node.hasFastFailover() && heardNanos.put(peer, node.now) == null) {
             heardNanos.keySet().retainAll(node.configuration().ids());
         }
     }
@@ -62,7 +62,7 @@ final class LostTerms {
 
     /** Returns how long a leadership that begins now waits for voters that have not responded yet. */
     long patienceNanos() {
-        boolean isPatient = node.parameters.fastFailover() && node.now < majorityLossCountsUntilNanos;
+        boolean isPatient = node.hasFastFailover() && node.now < majorityLossCountsUntilNanos;
         return isPatient ? PATIENCE_TIMEOUTS * node.timing().electionTimeoutMaxNanos() : 0;
     }
 
@@ -80,12 +80,12 @@ final class LostTerms {
 
     /** Suspecting a leader early has gained nothing if it became its own successor. */
     boolean suspectsEarly() {
-        return node.parameters.fastFailover() && node.now >= suspectsLateUntilNanos;
+        return node.now >= suspectsLateUntilNanos;
     }
 
     /** Whether this node must not campaign. It has the longest log, so it would win and then fail again. */
     boolean holdsBack() {
-        return node.parameters.fastFailover() && node.now < heldUntilNanos && othersCanElect();
+        return node.hasFastFailover() && node.now < heldUntilNanos && othersCanElect();
     }
 
     /** If the others need this node's vote, it may be the only one that can win, so waiting prolongs the outage. */

@@ -49,7 +49,7 @@ final class NodeState {
      */
     final Release bootRelease;
 
-    final AdaptiveTiming adaptiveTiming;
+    final TimingChoice timingChoice;
 
     final QuickElection quickElection;
     final Stamps stamps;
@@ -128,8 +128,8 @@ final class NodeState {
         this.commitIndex = recovered.commitIndex();
         this.durability = new Durability(log.lastIndex());
         this.promises = new Promises(parameters.clockDrift(), bootNanos, hardState.leasePromisedMillisMax(), releases);
-        this.adaptiveTiming = new AdaptiveTiming(parameters);
-        this.quickElection = new QuickElection(parameters.nodeId(), members, adaptiveTiming, random);
+        this.timingChoice = new TimingChoice(parameters, members, hardState.leasePromisedMillisMax());
+        this.quickElection = new QuickElection(parameters.nodeId(), members, timingChoice, random);
         this.stamps = new Stamps(random);
         this.readLease = new HeldLease(parameters, members, stamps, log);
         this.memory = new MemoryLimits(parameters.nodeId(), members);
@@ -244,7 +244,11 @@ final class NodeState {
     }
 
     Timing timing() {
-        return adaptiveTiming.get();
+        return timingChoice.inForce().timing();
+    }
+
+    boolean hasFastFailover() {
+        return timingChoice.inForce().fastFailover();
     }
 
     /** Moves on to a later term, in which this node has voted for nobody yet. */
@@ -281,10 +285,12 @@ final class NodeState {
 
     /**
      * Lowers the persisted promise length on a leader, but not below its own lease length, which it may soon promise as
-     * a follower.
+     * a follower. A leader that has chosen the timing of {@code geo} raises it, to have that timing after a restart.
      */
     void settleLeasePromised() {
-        if (timing().leaseMillis() <= hardState.leasePromisedMillisMax()) {
+        boolean hasChosenGeo =
+                timingChoice.isAutomatic() && timingChoice.inForce().isGeo();
+        if (hasChosenGeo || timing().leaseMillis() <= hardState.leasePromisedMillisMax()) {
             ensureLeasePromised(timing().leaseMillis());
         }
     }

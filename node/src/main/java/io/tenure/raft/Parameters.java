@@ -6,10 +6,9 @@ import io.tenure.raft.lease.ClockDrift;
  * The core's fixed parameters. The settings have validated them, so an invalid value here is a bug.
  *
  * @param founding the configuration that applies until the log contains one; it does not list nodes that joined later
- * @param timing the initial timing; messages carry the lease length, so it may differ between nodes
- * @param adaptiveTiming whether timing then fits the measured round trips
+ * @param timing the timing, unless the node chooses it; messages carry the lease length, so it may differ between nodes
  * @param fastFailover whether followers suspect a silent leader before their election timeout, and a leader outlasts a
- *     short gap in its lease (docs/internals/lease.md, 10)
+ *     short gap in its lease (docs/internals/lease.md, 10); a node that chooses its timing decides this too
  * @param clockDrift how far off this node's own clock may run; other nodes have their own bounds
  * @param strictLease whether a leader refuses requests without a lease, and appends its NO-OP only after earlier
  *     leaders' leases end
@@ -30,7 +29,7 @@ public record Parameters(
         int nodeId,
         Configuration founding,
         Timing timing,
-        boolean adaptiveTiming,
+        TimingMode timingMode,
         boolean fastFailover,
         ClockDrift clockDrift,
         boolean strictLease,
@@ -43,6 +42,16 @@ public record Parameters(
         long snapshotBytesPerSecondMax,
         int limboKeysMax,
         int sentMax) {
+    /** Where the timing comes from. */
+    public enum TimingMode {
+        /** The node chooses between the timings of {@code lan} and {@code geo}. */
+        AUTO,
+        /** It is fixed, and based on the profile {@code geo}. */
+        GEO,
+        /** It is fixed, and based on another profile. */
+        OTHER
+    }
+
     /** The most entries in one AppendEntry. */
     public static final int BATCH_ENTRIES_MAX = 4096;
 
@@ -64,7 +73,7 @@ public record Parameters(
                 nodeId,
                 founding,
                 timing,
-                adaptiveTiming,
+                timingMode,
                 fastFailover,
                 clockDrift,
                 strictLease,

@@ -23,6 +23,9 @@ final class Progress {
     /** Until when the follower counts as just restarted, because its link has come up under this leader. */
     long coldUntilNanos = Long.MIN_VALUE;
 
+    /** When the newest message that the follower has answered was sent, or {@link LeaderLease#NEVER}. */
+    long lastAnsweredSendNanos = LeaderLease.NEVER;
+
     /** When this leader began to replicate to the follower. */
     long addedNanos;
 

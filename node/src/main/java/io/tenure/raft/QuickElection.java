@@ -15,12 +15,12 @@ final class QuickElection {
 
     private final int self;
     private final ConfigurationLog members;
-    private final AdaptiveTiming timing;
+    private final TimingChoice timing;
     private final RandomGenerator random;
     private int gone;
     private int candidaciesLeft;
 
-    QuickElection(int self, ConfigurationLog members, AdaptiveTiming timing, RandomGenerator random) {
+    QuickElection(int self, ConfigurationLog members, TimingChoice timing, RandomGenerator random) {
         this.self = self;
         this.members = members;
         this.timing = timing;
@@ -59,6 +59,6 @@ final class QuickElection {
 
     /** Returns the delay after a split vote: short during a quick election, and otherwise a full election timeout. */
     long drawRetryNanos() {
-        return candidaciesLeft == 0 ? timing.get().electionTimeoutMaxNanos() : drawFirstNanos();
+        return candidaciesLeft == 0 ? timing.inForce().timing().electionTimeoutMaxNanos() : drawFirstNanos();
     }
 }

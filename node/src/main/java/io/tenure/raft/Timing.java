@@ -11,37 +11,25 @@ public record Timing(
         long heartbeatNanos, long leaseMillis, long electionTimeoutMinNanos, long electionTimeoutMaxNanos) {
     static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** Caps the round-trip estimate from which the timing is derived, so that a lease lasts at most 4 s. */
-    static final long ROUND_TRIP_NANOS_MAX = 1000 * NANOS_PER_MILLI;
+    /** The timing of the profile {@code lan}. */
+    public static final Timing LAN = ofMillis(50, 350, 400, 700);
 
-    private static final long HEARTBEAT_NANOS_MIN = 25 * NANOS_PER_MILLI;
-    private static final long HEARTBEAT_NANOS_MAX = 500 * NANOS_PER_MILLI;
+    /** The timing of the profile {@code geo}. */
+    public static final Timing GEO = ofMillis(150, 1000, 1400, 2200);
 
-    /**
-     * Derives the timing from a round-trip time (docs/internals/lease.md, 11). Election timeouts vary by at least two
-     * round trips.
-     */
-    static Timing fitting(long roundTripNanos) {
-        long heartbeat = Math.max(HEARTBEAT_NANOS_MIN, Math.min(HEARTBEAT_NANOS_MAX, roundTripNanos / 2));
-        long lease = millisRoundedUp(4 * heartbeat + 2 * roundTripNanos);
-        long electionMin = lease * NANOS_PER_MILLI + roundTripNanos / 2;
-        long electionMax = electionMin + Math.max(electionMin / 2, 2 * roundTripNanos);
-        return new Timing(heartbeat, lease, electionMin, electionMax);
+    public static Timing ofMillis(long heartbeat, long lease, long electionMin, long electionMax) {
+        return new Timing(
+                heartbeat * NANOS_PER_MILLI, lease, electionMin * NANOS_PER_MILLI, electionMax * NANOS_PER_MILLI);
     }
 
-    /**
-     * The inverse of {@link #fitting}. Followers use it to derive the leader's planned round trip from its lease
-     * length.
-     */
-    static long roundTripNanosOf(long leaseMillis) {
-        long lease = leaseMillis * NANOS_PER_MILLI;
-        if (lease <= 8 * HEARTBEAT_NANOS_MIN) {
-            return Math.max(0, lease - 4 * HEARTBEAT_NANOS_MIN) / 2;
-        }
-        return lease <= 8 * HEARTBEAT_NANOS_MAX ? lease / 4 : (lease - 4 * HEARTBEAT_NANOS_MAX) / 2;
+    /** Returns the timing with this lease: that of {@code geo}, or otherwise one in the proportions of {@code lan}. */
+    static Timing fitting(long leaseMillis) {
+        return leaseMillis == GEO.leaseMillis
+                ? GEO
+                : ofMillis(leaseMillis / 7, leaseMillis, leaseMillis * 8 / 7, 2 * leaseMillis);
     }
 
-    private static long millisRoundedUp(long nanos) {
-        return (nanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
+    Timing withHeartbeatOf(Timing other) {
+        return new Timing(other.heartbeatNanos, leaseMillis, electionTimeoutMinNanos, electionTimeoutMaxNanos);
     }
 }

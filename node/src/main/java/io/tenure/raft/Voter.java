@@ -111,7 +111,7 @@ final class Voter {
                 && request.last().isAtLeastAsUpToDateAs(node.log.last());
         if (granted) {
             node.voteFor(from);
-            if (node.parameters.fastFailover()) {
+            if (node.hasFastFailover()) {
                 // Otherwise the first promise could need a write of its own, for which the winner would not wait.
                 node.ensureLeasePromised(node.timing().leaseMillis());
             }

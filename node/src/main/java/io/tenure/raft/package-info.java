@@ -17,8 +17,8 @@
  *       {@link Rejoining}.
  *   <li><b>Early commit:</b> {@link Offers}, {@link SyncReports} and {@link OfferWaits}.
  *   <li><b>Full disks and memory:</b> {@link FullDisks} and {@link MemoryLimits}.
- *   <li><b>Timing:</b> {@link AdaptiveTiming}, {@link QuickElection} and {@link CommitWatchdog}; {@link ClusterTime}
- *       for the expiry of keys.
+ *   <li><b>Timing:</b> {@link TimingChoice}, {@link QuickElection} and {@link CommitWatchdog}; {@link ClusterTime} for
+ *       the expiry of keys.
  * </ol>
  */
 package io.tenure.raft;

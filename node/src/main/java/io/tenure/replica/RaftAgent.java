@@ -21,6 +21,7 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.raft.TimingInForce;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.dump.NodeListener;
@@ -146,6 +147,7 @@ final class RaftAgent implements Stage {
         leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published::setLeadership);
         appliedIndex = Math.max(0, store.appliedIndex());
         raft.step(clock.nanoTime(), applied());
+        publishTiming();
         publishMembers();
         publishStatus();
     }
@@ -329,6 +331,9 @@ final class RaftAgent implements Stage {
             check.receive(now, side.from, message.frame());
         } else if (!(side.message instanceof RepairMessage.Reply)) { // Such a reply is late, as the repair is over.
             health.receive(now, side.from, side.message, raft);
+            if (side.message instanceof Pong) {
+                step(health.measured());
+            }
             published.setRoundTripNanos(health.ownRoundTripNanos());
             if (side.message instanceof Pong && published.roundTripNanos().containsKey(side.from)) {
                 pauses.onRoundTrip(side.from, published.roundTripNanos().get(side.from));
@@ -393,6 +398,7 @@ final class RaftAgent implements Stage {
 
     private void handOver(Output output) {
         publishLease();
+        publishTiming();
         publishMembers();
         publishStatus();
         meter.endTurn(now, publishedLease, output);
@@ -437,6 +443,15 @@ final class RaftAgent implements Stage {
             published.setReadLease(readLease);
         }
         published.setFreshness(raft.freshness());
+    }
+
+    private void publishTiming() {
+        TimingInForce inForce = raft.timingInForce();
+        if (!inForce.equals(published.timing())) {
+            published.setTiming(inForce);
+            health.onTiming(inForce);
+            members.confirming().predict(raft.configuration(), placement);
+        }
     }
 
     private void publishMembers() {

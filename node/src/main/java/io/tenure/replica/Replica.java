@@ -47,6 +47,7 @@ import io.tenure.stage.Wakeup;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.wal.RecoveredState;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -229,7 +230,7 @@ public final class Replica {
                         pauses,
                         settings.clockDriftMax(),
                         () -> troubleWithPeers(sender),
-                        metrics(dependencies),
+                        metrics(settings, dependencies),
                         known::records,
                         id -> id == identity.nodeId() ? identity.incarnation() : known.incarnationOf(id)),
                 new GatewayLimits(
@@ -255,7 +256,7 @@ public final class Replica {
     }
 
     /** The values that {@code kv status -o json} reports in addition to those of the core. */
-    private SortedMap<String, LongSupplier> metrics(Dependencies dependencies) {
+    private SortedMap<String, LongSupplier> metrics(Settings settings, Dependencies dependencies) {
         SortedMap<String, LongSupplier> metrics =
                 new TreeMap<>(dependencies.tls().statusNumbers());
         StateMachine store = store();
@@ -266,9 +267,11 @@ public final class Replica {
         metrics.put(NamedNumbers.DUMP_ERRORS, storage.dump::errors);
         metrics.put(NamedNumbers.EXPIRING_KEYS, store::expiringKeyCount);
         metrics.put(NamedNumbers.FORMAT, () -> store.format().number());
+        metrics.put(NamedNumbers.GEO_TIMING, () -> published.hasGeoTiming() ? 1 : 0);
         metrics.put(NamedNumbers.HELD_BYTES, store::heldBytes);
         metrics.put(NamedNumbers.KEPT_KEYS, store::keptKeyCount);
         metrics.put(NamedNumbers.KEYS, store::keyCount);
+        metrics.put(NamedNumbers.PROFILE_OF + settings.profile().name().toLowerCase(Locale.ROOT), () -> 1);
         metrics.put(NamedNumbers.QUORUM_READS, () -> published.quorumReads() ? 1 : 0);
         metrics.put(NamedNumbers.READ_LEASE, () -> published.members().current().isHolder(identity.nodeId()) ? 1 : 0);
         metrics.put(NamedNumbers.REFUSED, () -> known.quarantine().cause().isPresent() ? 1 : 0);

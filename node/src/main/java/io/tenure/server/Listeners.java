@@ -53,6 +53,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,7 +158,7 @@ final class Listeners {
         ClientServerLimits limits = clientLimits(settings, true);
         ioThreads = new IoThreads(network, settings.ioThreads(), task -> new Thread(task, "tenure-io"), onFailure);
         SettingsRedis redis = settings.redis();
-        RedisLimits redisLimits = new RedisLimits(limits, redis.timeoutMillis(), redis.readOnlyStalenessMillis());
+        RedisLimits redisLimits = new RedisLimits(limits, redisTimeoutMillis(replica), redis.readOnlyStalenessMillis());
         Databases databases = new Databases(redis.databases());
         Broker broker = newBroker(replica, databases);
         pubSub = new ClusterPubSub(
@@ -272,9 +273,13 @@ final class Listeners {
                 network,
                 cluster,
                 replica.access(),
-                new ScriptLimits(limits.keyBytesMax(), limits.valueBytesMax(), redis.timeoutMillis()),
+                new ScriptLimits(limits.keyBytesMax(), limits.valueBytesMax(), redisTimeoutMillis(replica)),
                 lua,
                 lua.scriptThread()));
+    }
+
+    private IntSupplier redisTimeoutMillis(Replica replica) {
+        return () -> settings.redis().timeoutMillis().get(replica.published().hasGeoTiming());
     }
 
     /** The stage that orders published messages. Call it after {@link #open}. */

@@ -127,7 +127,7 @@ public final class BadSettings {
         added(
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, preallocateLog, profile, "
-                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, quorumReads, earlyCommit, clockDriftMax, expiryGraceMillis, dataFormat, threading, ioThreads, "
+                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, strictLease, quorumReads, earlyCommit, clockDriftMax, expiryGraceMillis, dataFormat, threading, ioThreads, "
                         + "limits, snapshots, scrub, check, history, links, placement, redis, http, etcd, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(
@@ -277,10 +277,6 @@ public final class BadSettings {
                 "profile: assignment\nclockDriftMax: 0.2\nleaseMillis: 2000\nheartbeatMillis: 1000",
                 ":9: leaseMillis: 2000 is not allowed: a leader can use only 1598.0 ms of it,"
                         + " which is less than two heartbeats of 1000 ms; allowed: 2503..10000");
-        added(
-                "profile: assignment\nadaptiveTiming: true",
-                ":8: adaptiveTiming: true is not allowed: the profile assignment has"
-                        + " leases of a fixed length; allowed: false, or profile lan or geo");
         String election = "; allowed: 10..60000";
         added(
                 "electionTimeoutMillis: 500",
@@ -317,11 +313,19 @@ public final class BadSettings {
     }
 
     private static void values() {
-        added("profile: wan", ":7: profile: wan is not allowed; allowed: lan, geo, assignment");
-        added("profile:", ":7: profile has no value; allowed: lan, geo, assignment");
+        added(
+                "profile: auto\nleaseMillis: 500",
+                ":7: profile: auto is not allowed: it chooses the timing itself, but the file sets leaseMillis;"
+                        + " allowed: lan, geo, assignment, or auto without leaseMillis");
+        added(
+                "adaptiveTiming: true",
+                ":7: adaptiveTiming is not a setting; delete it: without a profile and times of its own, a cluster"
+                        + " chooses its timing itself");
+        added("profile: wan", ":7: profile: wan is not allowed; allowed: auto, lan, geo, assignment");
+        added("profile:", ":7: profile has no value; allowed: auto, lan, geo, assignment");
         added(
                 "profile: [lan]",
-                ":7: profile: a list is not allowed: not a single value; allowed: lan, geo, assignment");
+                ":7: profile: a list is not allowed: not a single value; allowed: auto, lan, geo, assignment");
         added("threading: many", ":7: threading: many is not allowed; allowed: shared, dedicated");
         added("ioThreads: 65", ":7: ioThreads: 65 is not allowed; allowed: auto, 0..64");
         added("logLevel: verbose", ":7: logLevel: verbose is not allowed; allowed: error, warn, info, debug, trace");

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -107,7 +108,8 @@ final class ConfigurationPageTest {
                 assertIsDefault(withLease, header.get(column), cells.get(column));
             }
         }
-        assertThat(profiles.stream().map(Settings.Profile::valueOf)).containsExactly(Settings.Profile.values());
+        assertThat(profiles.stream().map(Settings.Profile::valueOf))
+                .containsExactlyElementsOf(EnumSet.complementOf(EnumSet.of(Settings.Profile.AUTO)));
     }
 
     /** The parser ends every refusal with the values that it accepts. */

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SettingsTest {
@@ -40,7 +41,7 @@ final class SettingsTest {
         assertThat(settings.peerBind()).isEqualTo(new HostPort("127.0.0.1", 7100));
         assertThat(settings.clientBind()).isEqualTo(new HostPort("127.0.0.1", 7200));
         assertThat(settings.nodeFolder()).isEqualTo("assignment/logs_node_0");
-        assertThat(settings.profile()).isEqualTo(Settings.Profile.LAN);
+        assertThat(settings.profile()).isEqualTo(Settings.Profile.AUTO);
         assertThat(settings.timing()).isEqualTo(new Settings.Timing(50, 350, 400, 700, false));
         assertThat(settings.strictLease()).isFalse();
         assertThat(settings.clockDriftMax()).isEqualTo(0.1);
@@ -57,7 +58,6 @@ final class SettingsTest {
                 "heartbeatMillis: 150",
                 "leaseMillis: 1200",
                 "electionTimeoutMillis: {min: 1400}",
-                "adaptiveTiming: true",
                 "strictLease: true"
             })
     void aFileWithItsOwnTimingHasNoFastFailover(String line) {
@@ -67,11 +67,44 @@ final class SettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void adaptiveTimingReachesTheCore(boolean isOn) {
-        Settings settings = Settings.parse("test.yaml", BadSettings.GOOD + "adaptiveTiming: " + isOn);
+    @CsvSource({
+        "'', AUTO",
+        "profile: auto, AUTO",
+        "strictLease: true, AUTO",
+        "profile: geo, GEO",
+        "profile: lan, OTHER",
+        "profile: assignment, OTHER",
+        "heartbeatMillis: 50, OTHER",
+        "leaseMillis: 350, OTHER",
+        "'electionTimeoutMillis: {max: 700}', OTHER"
+    })
+    void onlyAFileWithoutATimingLetsTheNodeChoose(String line, Parameters.TimingMode mode) {
+        Settings settings = Settings.parse("test.yaml", BadSettings.GOOD + line);
 
-        assertThat(settings.toParameters().adaptiveTiming()).isEqualTo(isOn);
+        assertThat(settings.toParameters().timingMode()).isEqualTo(mode);
+    }
+
+    @Test
+    void theChosenTimingsAreThoseOfTheProfiles() {
+        assertThat(Stream.of("profile: lan", "profile: geo")
+                        .map(line -> Settings.parse("test.yaml", BadSettings.GOOD + line)
+                                .toParameters()
+                                .timing()))
+                .containsExactly(Timing.LAN, Timing.GEO);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', false, true",
+        "profile: lan, false, false",
+        "profile: geo, true, true",
+        "earlyCommit: true, true, true",
+        "earlyCommit: false, false, false",
+        "strictLease: true, false, false"
+    })
+    void earlyCommitFollowsTheTimingUnlessTheFileDecides(String line, boolean onLan, boolean onGeo) {
+        assertThat(Settings.parse("test.yaml", BadSettings.GOOD + line).earlyCommit())
+                .isEqualTo(new ByTiming<>(onLan, onGeo));
     }
 
     @Test
@@ -157,7 +190,7 @@ final class SettingsTest {
                         7,
                         settings.founding(List.of(7)),
                         new Timing(20_000_000, 200, 300_000_000, 301_000_000),
-                        false,
+                        Parameters.TimingMode.OTHER,
                         false,
                         new ClockDrift(0.1),
                         true,
@@ -194,15 +227,16 @@ final class SettingsTest {
                         "  node 1: peers 127.0.0.1:7101, clients 127.0.0.1:7201",
                         "  node 2: peers 127.0.0.1:7102, clients 127.0.0.1:7202",
                         "listens on 127.0.0.1:7100 and 127.0.0.1:7200, keeps its data in assignment/logs_node_0",
-                        "profile lan: heartbeat 50 ms, lease 350 ms, election timeout 400..700 ms, "
+                        "profile auto: the timing of lan or geo, by the distances between the voters, "
                                 + "clock drift up to 0.1, no strictLease",
-                        "threading shared, ioThreads " + SettingsIoThreads.defaultCount() + ", log level info",
-                        "leadership is not moved automatically",
+                        "threading shared, ioThreads " + SettingsIoThreads.defaultCount()
+                                + ", log level info, earlyCommit with the timing of geo",
+                        "leadership leaves a member with cut or bad links or a slow disk with the timing of geo",
                         "dump.txt with up to 2000 lines per second about entries and"
                                 + " requests, rotated at 64 MiB, 2 older files kept",
                         "a snapshot every 128 MiB of log (more with large values), 64 MiB of log kept below it, written and sent at up to 64 MiB "
                                 + "per second",
-                        "links to members use the system's congestion control, without compression",
+                        "links to members use BBR with the timing of geo, without compression",
                         "consistency check every 3600000 ms",
                         "up to 1 GiB of history kept",
                         "all files verified every 30000 ms at up to 4 MiB per second",
@@ -233,7 +267,7 @@ final class SettingsTest {
                 .replace("{id: 0, ", "{id: 0, priority: 100, region: eu, ")
                 .replace("{id: 1, ", "{id: 1, region: us, ")
                 .replace("{id: 2, ", "{id: 2, region: us, priority: 1, ");
-        Settings settings = Settings.parse("test.yaml", members + "placement: {preferredRegion: us}\n");
+        Settings settings = Settings.parse("test.yaml", members + "profile: lan\nplacement: {preferredRegion: us}\n");
 
         assertThat(settings.members().stream()
                         .map(member -> settings.placement().rank(member.region(), member.priority())))
@@ -308,22 +342,22 @@ final class SettingsTest {
     }
 
     @Test
-    void onlyTheProfileGeoPlacesTheLeaderByHealth() {
+    void onlyTheTimingOfGeoPlacesTheLeaderByHealth() {
         assertThat(Stream.of("", "profile: geo", "profile: geo\nplacement: {byHealth: false}")
                         .map(lines -> Settings.parse("test.yaml", BadSettings.GOOD + lines)
                                 .placement()
                                 .byHealth()))
-                .containsExactly(false, true, false);
+                .containsExactly(new ByTiming<>(false, true), ByTiming.always(true), ByTiming.always(false));
     }
 
     @Test
     void theGeoProfileUsesBbrCongestionControlUnlessItIsDisabled() {
         String geo = BadSettings.GOOD + "profile: geo\n";
         assertThat(Settings.parse("test.yaml", geo).links())
-                .isEqualTo(new SettingsLinks(SettingsLinks.CongestionControl.BBR, false));
+                .isEqualTo(new SettingsLinks(ByTiming.always(SettingsLinks.CongestionControl.BBR), false));
         assertThat(Settings.parse("test.yaml", geo + "links: {congestionControl: system, compress: true}")
                         .links())
-                .isEqualTo(new SettingsLinks(SettingsLinks.CongestionControl.SYSTEM, true));
+                .isEqualTo(new SettingsLinks(ByTiming.always(SettingsLinks.CongestionControl.SYSTEM), true));
     }
 
     @Test

@@ -132,7 +132,7 @@ final class Scope {
                 node,
                 change.before(holder),
                 new Timing(tickNanos(-1), leaseMillis(), 1, NEVER_NANOS),
-                false,
+                Parameters.TimingMode.OTHER,
                 false,
                 new ClockDrift(clockDriftMax),
                 strict,

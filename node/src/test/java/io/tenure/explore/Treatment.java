@@ -25,6 +25,7 @@ enum Treatment {
         leftOut().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfReadLeases().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfFollowerReads().forEach(name -> treatments.put(name, LEFT_OUT));
+        leftOutOfTiming().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfEarlyCommit().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfFastFailover().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
@@ -82,6 +83,11 @@ enum Treatment {
                 "Unverified.sinceNanos");
     }
 
+    /** Every scope has a fixed timing. */
+    private static List<String> leftOutOfTiming() {
+        return List.of("NodeState.timingChoice", "QuickElection.timing", "Leader.earlierTimingUntilNanos");
+    }
+
     private static List<String> leftOut() {
         return List.of(
                 "NodeState.parameters",
@@ -103,12 +109,10 @@ enum Treatment {
                 "Followers.voters",
                 "NodeState.now",
                 "NodeState.uncommittedBytes",
-                "NodeState.adaptiveTiming", // every scope has fixed timing
-                "QuickElection.timing",
                 "QuickElection.gone", // moves timers only, which may fire at any time
                 "QuickElection.candidaciesLeft",
                 "LeaderLease.clock",
-                "Leader.roundTrips",
+                "Progress.lastAnsweredSendNanos", // only reported
                 "Leader.notice", // only triggers heartbeats, as every tick does anyway
                 "Progress.sentCommitIndex",
                 "Progress.inflight",
@@ -119,7 +123,7 @@ enum Treatment {
                 "Follower.isPostponed",
                 "Candidate.node",
                 "Candidate.deadlineNanos",
-                "Candidate.sinceNanos", // for adaptive timing only
+                "Candidate.sinceNanos", // for fast failover only
                 "Leader.node",
                 "Leader.parameters",
                 "Leader.diskCheckDueNanos",

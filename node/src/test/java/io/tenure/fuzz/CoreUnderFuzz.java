@@ -67,7 +67,7 @@ public final class CoreUnderFuzz {
                 SELF,
                 Configuration.ofVoters(List.of(0, 1, 2)),
                 new Timing(50 * MILLI, 350, 400 * MILLI, 700 * MILLI),
-                false,
+                Parameters.TimingMode.OTHER,
                 false,
                 new ClockDrift(0.01),
                 false,

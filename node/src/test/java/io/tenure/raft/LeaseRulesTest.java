@@ -230,7 +230,7 @@ final class LeaseRulesTest {
         assertThat(leader.usableLease().endNanos()).isEqualTo(secondSentAt + leader.leaseNanos());
     }
 
-    /** Adaptive timing can lengthen the lease while a heartbeat that asked for the old length is in flight. */
+    /** A change of timing can lengthen the lease while a heartbeat that asked for the old length is in flight. */
     @Test
     void aResponseGrantsTheLeaseLengthThatItsRequestAskedFor() {
         ClockDrift drift = new ClockDrift(0.01);

@@ -18,7 +18,7 @@ final class Tuning {
 
     boolean strict;
     boolean quorumReads;
-    boolean adaptive;
+    boolean choosesTiming;
     long diskDeadlineMillis = 300;
     boolean fastFailover;
     int batchBytesMax = 4096;
@@ -55,8 +55,8 @@ final class Tuning {
         return this;
     }
 
-    Tuning adaptive() {
-        adaptive = true;
+    Tuning auto() {
+        choosesTiming = true;
         return this;
     }
 
@@ -113,7 +113,7 @@ final class Tuning {
                         leaseMillisOf.getOrDefault(node, leaseMillis),
                         nanos(electionMinMillis),
                         nanos(electionMaxMillis)),
-                adaptive,
+                choosesTiming ? Parameters.TimingMode.AUTO : Parameters.TimingMode.OTHER,
                 fastFailover,
                 new ClockDrift(drift),
                 strict,

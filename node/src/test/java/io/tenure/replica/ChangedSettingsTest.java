@@ -48,7 +48,6 @@ final class ChangedSettingsTest {
             Map.entry("leaseMillis", List.of("150", "5000")),
             Map.entry("electionTimeoutMillis.min", List.of("200", "600")),
             Map.entry("electionTimeoutMillis.max", List.of("500", "3000")),
-            Map.entry("adaptiveTiming", List.of("false", "true")),
             Map.entry("strictLease", List.of("false", "true")),
             Map.entry("earlyCommit", List.of("false", "true")),
             Map.entry("preallocateLog", List.of("false", "true")),

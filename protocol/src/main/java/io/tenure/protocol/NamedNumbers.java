@@ -34,6 +34,7 @@ public final class NamedNumbers {
     public static final String HISTORY_BYTES_MAX = "historyBytesMax";
     public static final String HISTORY_OLDEST_MILLIS = "historyOldestMillis";
     public static final String HISTORY_OLDEST_REVISION = "historyOldestRevision";
+    public static final String GEO_TIMING = "geoTiming";
     public static final String KEYS = "keys";
     public static final String PLAINTEXT_CONNECTIONS = "plaintextConnections";
     public static final String QUORUM_READS = "quorumReads";
@@ -51,6 +52,9 @@ public final class NamedNumbers {
 
     /** The start of a name, which ends with the host that the node's etcd port announces. */
     public static final String ETCD_PORT_OF = "etcdPort:";
+
+    /** The start of a name, which ends with the profile in the node's own settings, such as {@code auto}. */
+    public static final String PROFILE_OF = "profile:";
 
     /** What a running node reports about its ability to vote. */
     public enum Voting {
@@ -78,6 +82,23 @@ public final class NamedNumbers {
     /** Whether a node reports the setting {@code quorumReads}. */
     public static boolean hasQuorumReads(Map<String, Long> numbers) {
         return numbers.getOrDefault(QUORUM_READS, 0L) != 0;
+    }
+
+    /**
+     * Returns the profile in a node's own settings, or empty if the node does not say. With any profile but
+     * {@code auto}, the timing in its status is that of its settings.
+     */
+    public static Optional<String> profile(Map<String, Long> numbers) {
+        return numbers.keySet().stream()
+                .filter(name -> name.startsWith(PROFILE_OF))
+                .findAny()
+                .map(name -> name.substring(PROFILE_OF.length()));
+    }
+
+    /** Returns the profile whose timing a node has chosen or is fixed to, or empty if the node does not say. */
+    public static Optional<String> profileInForce(Map<String, Long> numbers) {
+        String chosen = numbers.getOrDefault(GEO_TIMING, 0L) != 0 ? "geo" : "lan";
+        return profile(numbers).map(own -> own.equals("auto") ? chosen : own);
     }
 
     /** Returns the address that a node's etcd port announces, or empty if it has none. */

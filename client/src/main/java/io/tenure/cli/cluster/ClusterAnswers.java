@@ -111,6 +111,8 @@ final class ClusterAnswers {
         json.writeStringProperty("cluster", status.cluster());
         writeIdentities(json, status);
         Answers.writeId(json, "leader", status.leader());
+        NamedNumbers.profileInForce(leaderNumbers(status))
+                .ifPresent(profile -> json.writeStringProperty("timing", profile));
         json.writeArrayPropertyStart("nodes");
         for (ClusterStatus.Node node : status.nodes()) {
             Optional<ClusterStatus.Report> report = node.report();
@@ -134,6 +136,8 @@ final class ClusterAnswers {
             Answers.writeNumber(json, "lastIndex", report.map(ClusterStatus.Report::lastIndex));
             Answers.writeNumber(json, "commitIndex", report.map(ClusterStatus.Report::commitIndex));
             writeTiming(json, report.flatMap(ClusterStatus.Report::timing));
+            report.flatMap(found -> NamedNumbers.profile(found.numbers()))
+                    .ifPresent(profile -> json.writeStringProperty("profile", profile));
             String error = report.map(ClusterStatus.Report::trouble).orElse(node.error());
             json.writeStringProperty("error", error.isEmpty() ? null : error);
             writeNumbers(json, report.map(ClusterStatus.Report::numbers).orElse(Map.of()));
@@ -240,8 +244,31 @@ final class ClusterAnswers {
             out.println("cluster " + status.cluster());
         }
         Answers.printRows(out, rows);
+        printTiming(out, status);
         printQuorumReads(out, status);
         SecurityStatus.lines(status, Instant.now()).forEach(out::println);
+    }
+
+    private static void printTiming(PrintWriter out, ClusterStatus status) {
+        Map<String, Long> numbers = leaderNumbers(status);
+        NamedNumbers.profileInForce(numbers)
+                .ifPresent(profile -> out.println("timing: " + profile
+                        + (isChosen(numbers)
+                                ? ", chosen by the distances between the voters"
+                                : ", fixed by the leader's settings")));
+    }
+
+    private static boolean isChosen(Map<String, Long> numbers) {
+        return NamedNumbers.profile(numbers).equals(Optional.of("auto"));
+    }
+
+    private static Map<String, Long> leaderNumbers(ClusterStatus status) {
+        return status.nodes().stream()
+                .filter(node -> node.id().equals(status.leader()))
+                .flatMap(node -> node.report().stream())
+                .map(ClusterStatus.Report::numbers)
+                .findFirst()
+                .orElse(Map.of());
     }
 
     private static void printQuorumReads(PrintWriter out, ClusterStatus status) {

@@ -74,9 +74,10 @@ public final class LockCommand extends Subcommand {
             paramLabel = "TIME",
             converter = TimeConverter.class,
             description =
-                    "TTL of the lock, from 1s to 1d (default: 15s). kv renews the lock while the command runs."
+                    "TTL of the lock, from 1s to 1d (default: " + DefaultTtl.TEXT
+                            + "). kv renews the lock while the command runs."
                             + " It survives an outage of 47%% of this time. If kv dies, others wait up to this long, or longer if the leader changes.")
-    private Duration timeToLive = Duration.ofSeconds(15);
+    private Duration timeToLive;
 
     @Option(
             names = "--wait",
@@ -95,7 +96,8 @@ public final class LockCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
-        if (timeToLive.compareTo(Duration.ofSeconds(1)) < 0 || timeToLive.compareTo(Duration.ofDays(1)) > 0) {
+        if (timeToLive != null
+                && (timeToLive.compareTo(Duration.ofSeconds(1)) < 0 || timeToLive.compareTo(Duration.ofDays(1)) > 0)) {
             throw usageError("--ttl must be between 1s and 1d");
         }
         Program program = Program.find(command());
@@ -113,6 +115,7 @@ public final class LockCommand extends Subcommand {
                     + " has no TTL, so it will not expire. If it holds data, give the lock a key of its own."
                     + " If it is an abandoned lock, remove it with 'kv delete'");
         }
+        timeToLive = DefaultTtl.unless(timeToLive, kv.client());
         // Closing the KeepAlive releases the lock. Signals are handled until that is done.
         try (StopSignals signals = new StopSignals();
                 KeepAlive keepAlive = new KeepAlive(kv.client(), timeToLive)) {

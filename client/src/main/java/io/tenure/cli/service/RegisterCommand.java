@@ -3,6 +3,7 @@ package io.tenure.cli.service;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
+import io.tenure.cli.keys.DefaultTtl;
 import io.tenure.cli.keys.Program;
 import io.tenure.cli.shell.Words;
 import io.tenure.cli.terminal.Deadline;
@@ -72,8 +73,9 @@ public final class RegisterCommand extends Subcommand {
             names = "--ttl",
             paramLabel = "TIME",
             converter = TimeConverter.class,
-            description = "The key's TTL, from 1s to 1d (default: 15s). A check times out after a third of it.")
-    private Duration timeToLive = Duration.ofSeconds(15);
+            description = "The key's TTL, from 1s to 1d (default: " + DefaultTtl.TEXT
+                    + "). A check times out after a third of it.")
+    private Duration timeToLive;
 
     @Option(
             names = "--kill-after",
@@ -126,7 +128,8 @@ public final class RegisterCommand extends Subcommand {
         if (tooLong != null) {
             throw usageError("cannot register " + tooLong);
         }
-        if (timeToLive.compareTo(Duration.ofSeconds(1)) < 0 || timeToLive.compareTo(Duration.ofDays(1)) > 0) {
+        if (timeToLive != null
+                && (timeToLive.compareTo(Duration.ofSeconds(1)) < 0 || timeToLive.compareTo(Duration.ofDays(1)) > 0)) {
             throw usageError("--ttl must be between 1s and 1d");
         }
         if (kv.isInShell()) {
@@ -139,7 +142,7 @@ public final class RegisterCommand extends Subcommand {
 
     private void registerWhile(BooleanSupplier isRunning, RenewedKey registration, Program check) {
         if (check != null) {
-            new Thread(() -> keepChecking(check), "kv-check").start();
+            new Thread(() -> keepChecking(check, registration), "kv-check").start();
         }
         while (isRunning.getAsBoolean() && !Thread.interrupted()) {
             registration.set(check == null || isHealthy ? value : null);
@@ -149,12 +152,13 @@ public final class RegisterCommand extends Subcommand {
         hasEnded.countDown();
     }
 
-    private void keepChecking(Program check) {
-        TimeLimit limit = new TimeLimit("the check", timeToLive.dividedBy(3), kv::warn);
+    private void keepChecking(Program check, RenewedKey registration) {
         String printed = "the check passes";
         long failures = 0;
         try {
             do {
+                TimeLimit limit =
+                        new TimeLimit("the check", registration.timeToLive().dividedBy(3), kv::warn);
                 String failure = limit.run(check, true);
                 failures = failure == null ? 0 : failures + 1;
                 isHealthy = failure == null || (isHealthy && failures < failuresMax);

@@ -35,6 +35,12 @@ final class ClusterJson {
                         .filter(NodeStatus::hasTiming)
                         .map(leader -> leader.getTiming().getLeaseMillis())
                         .orElse(null));
+        Fields.text(
+                json,
+                "timing",
+                Optional.ofNullable(cluster.leaderStatus())
+                        .flatMap(leader -> NamedNumbers.profileInForce(NamedNumbers.of(leader)))
+                        .orElse(null));
         writeLastCheck(json, cluster.lastCheck());
         json.writeArrayPropertyStart("members");
         for (Member member : cluster.members.members()) {
@@ -105,6 +111,7 @@ final class ClusterJson {
         Fields.number(json, "term", status.map(NodeStatus::getTerm).orElse(null));
         Fields.text(json, "version", TenureVersion.reportedIn(numbers).orElse(null));
         Fields.text(json, "etcdAddress", NamedNumbers.etcdAddress(numbers).orElse(null));
+        Fields.text(json, "profile", NamedNumbers.profile(numbers).orElse(null));
         json.writeBooleanProperty("quorumReads", NamedNumbers.hasQuorumReads(numbers));
         Fields.number(
                 json,

@@ -3,6 +3,7 @@ package io.tenure.api.overview;
 import io.tenure.protocol.EndReason;
 import io.tenure.protocol.proto.LeaseRecord;
 import io.tenure.protocol.proto.TermRecord;
+import io.tenure.protocol.proto.TimingRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,12 +55,31 @@ final class Timeline {
             json.writeEndObject();
         }
         json.writeEndArray();
+        writeTimings(json);
         Fields.numbers(
                 json,
                 "missing",
                 cluster.members.ids().stream()
                         .filter(node -> cluster.runs.stream().noneMatch(run -> run.node() == node && run.isLive()))
                         .toList());
+    }
+
+    private void writeTimings(JsonGenerator json) {
+        record Change(long startMillis, TimingRecord record) {}
+        List<Change> changes = cluster.runs.stream()
+                .flatMap(run -> run.report().getTimingsList().stream()
+                        .map(record -> new Change(run.startMillis() + record.getStartMillis(), record)))
+                .sorted(Comparator.comparingLong(Change::startMillis))
+                .toList();
+        json.writeArrayPropertyStart("timings");
+        for (Change change : newest(changes, LEADERS_MAX)) {
+            json.writeStartObject();
+            json.writeNumberProperty("startMillis", change.startMillis());
+            json.writeStringProperty("timing", change.record().getIsGeo() ? "geo" : "lan");
+            json.writeStringProperty("description", change.record().getDescription());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private static <T> List<T> newest(List<T> all, int count) {

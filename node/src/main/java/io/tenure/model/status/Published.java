@@ -2,6 +2,7 @@ package io.tenure.model.status;
 
 import io.tenure.raft.Freshness;
 import io.tenure.raft.MemberView;
+import io.tenure.raft.TimingInForce;
 import io.tenure.raft.lease.Lease;
 import io.tenure.stage.Wakeup;
 import java.util.Collections;
@@ -19,6 +20,7 @@ public final class Published {
     private volatile Lease lease;
     private volatile Lease readLease;
     private volatile NodeStatus status;
+    private volatile TimingInForce timing;
     private volatile Freshness freshness;
     private volatile long clusterMillis;
     private volatile LedTerm ledTerm = LedTerm.NONE;
@@ -79,6 +81,21 @@ public final class Published {
         this.status = status;
     }
 
+    /** Returns null until the replica has started. */
+    public TimingInForce timing() {
+        return timing;
+    }
+
+    public void setTiming(TimingInForce timing) {
+        this.timing = timing;
+    }
+
+    /** Whether the timing in force is that of {@code geo}, be it chosen or named in the settings. */
+    public boolean hasGeoTiming() {
+        TimingInForce inForce = timing;
+        return inForce != null && inForce.isGeo();
+    }
+
     /** Returns how recent the local data is, or null if that is unknown. */
     public Freshness freshness() {
         return freshness;
@@ -134,7 +151,7 @@ public final class Published {
         this.leadership = leadership;
     }
 
-    /** Returns the setting {@code earlyCommit}. It is set before any client connects. */
+    /** Whether early commit is on, which may change with the timing. */
     public boolean earlyCommit() {
         return earlyCommit;
     }

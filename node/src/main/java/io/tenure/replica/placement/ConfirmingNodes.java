@@ -1,5 +1,6 @@
 package io.tenure.replica.placement;
 
+import io.tenure.config.ByTiming;
 import io.tenure.config.Settings;
 import io.tenure.model.status.Published;
 import io.tenure.raft.Configuration;
@@ -12,22 +13,24 @@ import java.util.Set;
  */
 public final class ConfirmingNodes {
     private final int self;
-    private final boolean isOn;
+    private final ByTiming<Boolean> earlyCommit;
     private final boolean ignoresDistances;
     private final Published published;
 
     /** With {@code ignoresDistances}, every other member counts as far away. */
     public ConfirmingNodes(Settings settings, boolean ignoresDistances, Published published) {
         this.self = settings.nodeId();
-        this.isOn = settings.earlyCommit();
+        this.earlyCommit = settings.earlyCommit();
         this.ignoresDistances = ignoresDistances;
         this.published = published;
-        published.setEarlyCommit(isOn);
     }
 
-    /** Call it when the members or the measured round trips have changed. */
+    /** Call it when the timing, the members or the measured round trips have changed. */
     public void predict(Configuration members, LeaderPlacement placement) {
+        boolean isOn = earlyCommit.get(published.hasGeoTiming());
+        published.setEarlyCommit(isOn);
         if (!isOn) {
+            published.setConfirmingNodes(Set.of());
             return;
         }
         // Ignore read leases that are limited to prefixes, because most writes do not wait for them.

@@ -35,9 +35,13 @@ public final class FsyncTimes {
     private long medianNanos = HealthReport.UNKNOWN;
     private long medianAtCount;
 
-    private final long fastNanosMax;
+    private long fastNanosMax;
 
     FsyncTimes(long electionTimeoutNanos) {
+        onElectionTimeout(electionTimeoutNanos);
+    }
+
+    void onElectionTimeout(long electionTimeoutNanos) {
         fastNanosMax = Math.min(SLOW_NANOS, electionTimeoutNanos / FSYNCS_OF_ELECTION);
     }
 

@@ -6,12 +6,16 @@ import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
 import io.tenure.cluster.PortLoad;
+import io.tenure.config.ByTiming;
 import io.tenure.config.Settings;
 import io.tenure.model.status.OwnHealth;
 import io.tenure.model.status.PortRequests;
 import io.tenure.raft.Configuration;
+import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Raft;
+import io.tenure.raft.Timing;
+import io.tenure.raft.TimingInForce;
 import io.tenure.stage.LatencyHistogram;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +29,13 @@ import java.util.function.Consumer;
  */
 public final class HealthMonitor {
     private final int self;
-    private final boolean byHealth;
+    private final ByTiming<Boolean> placesByHealth;
     private final PeerPings pings;
     private final Consumer<OwnHealth> publish;
     private final FsyncTimes fsyncs;
     private final RecentRequests requests;
     private final SaturatedLeaders saturated = new SaturatedLeaders();
+    private boolean byHealth;
     private ClusterHealth health = new ClusterHealth(List.of(), List.of(), Map.of(), 0);
 
     HealthMonitor(Settings settings, PeerSender sender, PortRequests ports, Consumer<OwnHealth> publish) {
@@ -38,8 +43,23 @@ public final class HealthMonitor {
         this.publish = publish;
         self = settings.nodeId();
         fsyncs = new FsyncTimes(TimeUnit.MILLISECONDS.toNanos(settings.timing().electionTimeoutMaxMillis()));
-        byHealth = settings.placement().byHealth();
-        pings = new PeerPings(self, sender, byHealth);
+        placesByHealth = settings.placement().byHealth();
+        boolean allowsGeoHeartbeats = settings.profile() == Settings.Profile.AUTO
+                || TimeUnit.MILLISECONDS.toNanos(settings.timing().electionTimeoutMinMillis())
+                        >= Timing.GEO.electionTimeoutMinNanos();
+        pings = new PeerPings(self, sender, allowsGeoHeartbeats);
+    }
+
+    /** Call it before the first turn, and when the timing has changed. */
+    public void onTiming(TimingInForce inForce) {
+        byHealth = placesByHealth.get(inForce.isGeo());
+        pings.watchAlways(byHealth);
+        fsyncs.onElectionTimeout(inForce.timing().electionTimeoutMaxNanos());
+    }
+
+    /** What the core needs to choose its timing. */
+    public Input.Measured measured() {
+        return pings.measured();
     }
 
     void follow(Configuration members) {

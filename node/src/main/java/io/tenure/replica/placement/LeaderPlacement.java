@@ -2,6 +2,7 @@ package io.tenure.replica.placement;
 
 import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.PortLoad;
+import io.tenure.config.ByTiming;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsPlacement;
 import io.tenure.model.status.Placement;
@@ -45,7 +46,7 @@ public final class LeaderPlacement {
 
     private final SettingsPlacement wanted;
     private final Map<Integer, Integer> ranks = new HashMap<>();
-    private final boolean earlyCommit;
+    private final ByTiming<Boolean> commitsEarly;
     private final boolean quorumReads;
     private final PlacementState published;
     private final LeaderChoice choice;
@@ -71,7 +72,7 @@ public final class LeaderPlacement {
 
     public LeaderPlacement(Settings settings, PlacementState published, PeerSender sender) {
         this.wanted = settings.placement();
-        this.earlyCommit = settings.earlyCommit();
+        this.commitsEarly = settings.earlyCommit();
         this.quorumReads = settings.quorumReads();
         this.published = published;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
@@ -166,7 +167,8 @@ public final class LeaderPlacement {
             distrustSilentVoters(now, raft);
         }
         boolean isEvaluationDue = now - evaluatedAtNanos >= raft.timing().electionTimeoutMinNanos();
-        if (!isEvaluationDue && !(wanted.byHealth() && now - comparedAtNanos >= COMPARE_EVERY_NANOS)) {
+        if (!isEvaluationDue
+                && !(wanted.byHealth().get(raft.hasGeoTiming()) && now - comparedAtNanos >= COMPARE_EVERY_NANOS)) {
             return null;
         }
         comparedAtNanos = now;
@@ -283,6 +285,7 @@ public final class LeaderPlacement {
         evaluatedAtNanos = now;
         evaluatedCommitIndex = raft.commitIndex();
 
+        boolean earlyCommit = commitsEarly.get(raft.hasGeoTiming());
         Distances distances = monitor.distances();
         SortedMap<Integer, PortLoad> ports = monitor.portLoads(now);
         WaitForecast forecast = new WaitForecast(

@@ -49,6 +49,7 @@ final class LinkProbe {
     private long sampledNanos;
     private long sent;
     private long answered;
+    private long pongs;
     private long heardNanos;
     private long delayNanos;
     private long messageNanos;
@@ -150,6 +151,7 @@ final class LinkProbe {
             }
         }
         answered = number;
+        pongs++;
         heardNanos = now;
         gapNanosMax = 0;
         return nanos;
@@ -200,6 +202,11 @@ final class LinkProbe {
     /** The shortest recent round trip, or {@link Distances#UNKNOWN}. A peer that is down keeps its distance. */
     long distanceNanos() {
         return samples.isEmpty() ? Distances.UNKNOWN : Collections.min(samples);
+    }
+
+    /** How many round trips were measured. On a busy link few become samples, but none below the distance is lost. */
+    long pongs() {
+        return pongs;
     }
 
     /** Returns null while the first pong may still come in time. */

@@ -6,6 +6,7 @@ import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
 import io.tenure.cluster.PortLoad;
 import io.tenure.protocol.LinkState;
+import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.stage.LatencyHistogram;
 import io.tenure.stage.Stage;
@@ -36,21 +37,26 @@ final class PeerPings {
 
     private final int self;
     private final PeerSender sender;
-    private final boolean watchesAlways;
+    private final boolean allowsGeoHeartbeats;
     private final SortedMap<Integer, LinkProbe> probes = new TreeMap<>();
     private final SortedMap<Integer, Received> newest = new TreeMap<>();
     private final SortedMap<Integer, LatencyHistogram> durations = new ConcurrentSkipListMap<>();
     private final List<Outgoing> outgoing = new ArrayList<>();
     private List<Integer> peers = List.of();
+    private boolean watchesAlways;
     private boolean hasChanged;
     private long excusedUntilNanos = Long.MIN_VALUE;
     private long wakeAtNanos = Stage.NEVER;
 
-    /** Without {@code watchesAlways}, this node watches for its own pauses only while it awaits a pong. */
-    PeerPings(int self, PeerSender sender, boolean watchesAlways) {
-        this.watchesAlways = watchesAlways;
+    PeerPings(int self, PeerSender sender, boolean allowsGeoHeartbeats) {
+        this.allowsGeoHeartbeats = allowsGeoHeartbeats;
         this.self = self;
         this.sender = sender;
+    }
+
+    /** Sets whether this node watches for its own pauses even while it awaits no pong. */
+    void watchAlways(boolean isOn) {
+        watchesAlways = isOn;
     }
 
     /** Pings these members from the next turn on. */
@@ -85,7 +91,7 @@ final class PeerPings {
     void onPing(int from, Ping ping, HealthReport own, PortLoad load) {
         List<Pong.RoundTrip> roundTrips = new ArrayList<>();
         ownRoundTripNanos().forEach((peer, nanos) -> roundTrips.add(new Pong.RoundTrip(peer, nanos)));
-        outgoing.add(new Outgoing(from, new Pong(ping.number(), roundTrips, own, load)));
+        outgoing.add(new Outgoing(from, new Pong(ping.number(), roundTrips, own, load, allowsGeoHeartbeats)));
     }
 
     void onPong(long now, int from, Pong pong) {
@@ -197,6 +203,16 @@ final class PeerPings {
         });
         all.put(self, ownRoundTripNanos());
         return new Distances(all);
+    }
+
+    Input.Measured measured() {
+        Map<Integer, Input.Measured.Peer> measured = new TreeMap<>();
+        newest.forEach((peer, received) -> {
+            LinkProbe probe = probes.get(peer);
+            boolean allows = received.pong().allowsGeoHeartbeats();
+            measured.put(peer, new Input.Measured.Peer(probe.distanceNanos(), probe.pongs(), allows));
+        });
+        return new Input.Measured(measured);
     }
 
     SortedMap<Integer, Long> ownRoundTripNanos() {

@@ -40,6 +40,7 @@ public final class LeadershipRecorder {
     private final List<TermRecord.Builder> terms = new ArrayList<>();
     private final LeaseRecorder leases;
     private final LeaseRecorder readLeases;
+    private final TimingRecorder timings;
 
     /** The newest record. Until a leader is known, it is a placeholder that is marked as ended. */
     private TermRecord.Builder last =
@@ -69,6 +70,7 @@ public final class LeadershipRecorder {
         turnNanos = now;
         leases = new LeaseRecorder(false, now);
         readLeases = new LeaseRecorder(true, now);
+        timings = new TimingRecorder(raft, self);
         publish();
     }
 
@@ -148,6 +150,7 @@ public final class LeadershipRecorder {
     public void endTurn(long now, Lease lease, Lease readLease, List<Event> events) {
         hasChanged |= leases.update(now, lease);
         hasChanged |= readLeases.update(now, readLease);
+        hasChanged |= timings.update(millis(now));
         if (last.getLeader() == self
                 && now - turnNanos > PAUSED_HEARTBEATS * raft.timing().heartbeatNanos()) {
             pauseCountsUntilNanos = now + raft.timing().electionTimeoutMinNanos();
@@ -258,8 +261,10 @@ public final class LeadershipRecorder {
 
     private void publish() {
         hasChanged = false;
-        NodeReport.Builder records =
-                NodeReport.newBuilder().addAllLeases(leases.records()).addAllLeases(readLeases.records());
+        NodeReport.Builder records = NodeReport.newBuilder()
+                .addAllLeases(leases.records())
+                .addAllLeases(readLeases.records())
+                .addAllTimings(timings.records());
         for (TermRecord.Builder term : terms) {
             records.addTerms(term);
         }

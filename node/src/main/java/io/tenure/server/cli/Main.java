@@ -259,7 +259,7 @@ final class Main implements Callable<Integer> {
         logFrom(settings.logLevel());
         logger().info("tenure {} is starting with {}, {}", TenureVersion.current(), file, settings.timingSummary());
         ArchiveNotice.log();
-        if (settings.earlyCommit()) {
+        if (settings.earlyCommit().get(false)) {
             logger().info(
                             "earlyCommit is on: while this node leads, distant followers confirm the writes of their clients");
         }

@@ -36,8 +36,10 @@ final class ReadIndexCodec {
     }
 
     static ReadIndexReply encode(Pong pong) {
-        ReadIndexReply.Builder reply =
-                ReadIndexReply.newBuilder().setNumber(pong.number()).setPong(true);
+        ReadIndexReply.Builder reply = ReadIndexReply.newBuilder()
+                .setNumber(pong.number())
+                .setPong(true)
+                .setAllowsGeoHeartbeats(pong.allowsGeoHeartbeats());
         pong.roundTrips()
                 .forEach(each -> reply.addRoundTrips(
                         RoundTrip.newBuilder().setNodeId(each.peer()).setMicros(each.nanos() / NANOS_PER_MICRO)));
@@ -102,7 +104,12 @@ final class ReadIndexCodec {
                 new PortLoad(reply.getPortLoad().getReads(), reply.getPortLoad().getWrites());
         atLeast(what, "reads", load.reads(), 0);
         atLeast(what, "writes", load.writes(), 0);
-        return new Pong(reply.getNumber(), roundTrips, decode(reply.getHealth()), reply.hasPortLoad() ? load : null);
+        return new Pong(
+                reply.getNumber(),
+                roundTrips,
+                decode(reply.getHealth()),
+                reply.hasPortLoad() ? load : null,
+                reply.getAllowsGeoHeartbeats());
     }
 
     static ReadIndex encode(Message.ReadIndex question) {

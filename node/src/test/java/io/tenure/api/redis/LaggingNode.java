@@ -60,7 +60,7 @@ final class LaggingNode implements AutoCloseable {
                 new RedisNode.PubSub(Planning.broker(network), OtherNodes.NONE),
                 new RedisNode.Scripting(new LoadedScripts(), null));
         RedisLimits limits =
-                new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), Await.TIMEOUT_MILLIS, 1000);
+                new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), () -> Await.TIMEOUT_MILLIS, 1000);
         port = new RedisPort(new PortState(node, limits, false, bind));
         port.open(bind);
     }

@@ -64,7 +64,7 @@ final class Planning {
                 new RedisNode.Store(new StateMachine(), () -> 1, () -> 0),
                 new RedisNode.PubSub(broker(network), OtherNodes.NONE),
                 new RedisNode.Scripting(new LoadedScripts(), null));
-        RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), 1000, 0);
+        RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), () -> 1000, 0);
         return new PortState(node, limits, isCluster, address);
     }
 

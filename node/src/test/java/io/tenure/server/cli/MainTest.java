@@ -117,7 +117,7 @@ final class MainTest {
         assertThat(result.err).isEmpty();
         assertThat(result.out.lines())
                 .startsWith(conf + " is valid", "node 0 of cluster test, members:")
-                .anyMatch(line -> line.startsWith("profile lan: heartbeat 50 ms, lease 350 ms"));
+                .anyMatch(line -> line.startsWith("profile auto: the timing of lan or geo"));
     }
 
     @Test

@@ -50,7 +50,7 @@ public final class EarlyCommitFaults {
     public void onTurn(SimNode node, Nemesis nemesis) {
         boolean hasAppended = node.raft.role() == Role.LEADER && node.log.lastIndex() > lastIndexByNode[node.id];
         lastIndexByNode[node.id] = node.log.lastIndex();
-        if (hasAppended && node.settings.earlyCommit() && random.nextDouble() < share) {
+        if (hasAppended && node.settings.earlyCommit().geo() && random.nextDouble() < share) {
             world.process(node.id).offer(new Input.Offer(node.log.lastIndex()));
         }
         long counted = world.checker().offers().earlyCommits();

@@ -720,7 +720,6 @@ public final class Scenario {
             text.append("\nelectionTimeoutMillis: {min: " + own.electionMillisMin() + ", max: "
                     + own.electionMillisMax() + "}");
         }
-        text.append("\nadaptiveTiming: ").append(adaptive[node]);
         boolean isStrict = own.strictLease() && !geoWrites;
         text.append("\nstrictLease: ").append(isStrict);
         text.append("\nquorumReads: ").append(hasQuorumReads(node, boots));

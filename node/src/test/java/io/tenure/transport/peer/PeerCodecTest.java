@@ -123,7 +123,8 @@ class PeerCodecTest {
                         1,
                         List.of(new Pong.RoundTrip(2, 35_000_000)),
                         new HealthReport(Map.of(), HealthReport.UNKNOWN, false, true, HealthReport.Majority.SLOW),
-                        new PortLoad(7, 9)),
+                        new PortLoad(7, 9),
+                        true),
                 new Pong(
                         1,
                         List.of(),
@@ -143,7 +144,8 @@ class PeerCodecTest {
                                 true,
                                 false,
                                 HealthReport.Majority.FAST),
-                        null),
+                        null,
+                        false),
                 new Message.AppendEntryReply(4, 12, true, false, 0, 0, new EntryId(3, 2), false));
 
         for (PeerMessage message : messages) {

@@ -130,7 +130,7 @@ public final class PortState {
     }
 
     public int timeoutMillis() {
-        return limits.timeoutMillis();
+        return limits.timeoutMillis().getAsInt();
     }
 
     public int readOnlyStalenessMillis() {

@@ -44,13 +44,18 @@ function Health({ cluster, isOld }) {
         <h2 role="status">${isOld && "Last known state: "}${cluster.summary}</h2>
         <p>
           ${leader && cluster.health !== "healthy" ? `Node ${leader.node} leads in term` : "Term"} ${cluster.term}
-          ${leader?.keys != null && ` · ${plural(leader.keys, "key")}`}${describeCheck(cluster)}${" · "}<a href=${linkTo("timeline")}>Changes of leader</a>
+          ${leader?.keys != null && ` · ${plural(leader.keys, "key")}`}${describeTiming(cluster, leader)}${describeCheck(cluster)}${" · "}<a href=${linkTo("timeline")}>Changes of leader</a>
         </p>
         ${cluster.problems.length > 0 &&
         html`<ul>${cluster.problems.map((problem) => html`<li><strong>${problem.message}</strong> ${!isLostMajority(problem) && problem.advice}</li>`)}</ul>`}
       </div>
     </section>
   `;
+}
+
+/** @param {Api.Cluster} cluster @param {Api.Member} [leader] */
+function describeTiming({ timing }, leader) {
+  return timing ? ` · Timing: ${timing}, ${leader?.profile === "auto" ? "chosen" : "fixed"}` : "";
 }
 
 /** @param {Api.Cluster} cluster */

@@ -68,6 +68,7 @@ function History({ timeline, cluster }) {
             <${Lanes} timeline=${timeline} members=${cluster?.members ?? []} range=${range} />
           <//>
           <${Changes} timeline=${timeline} zoomedTerm=${zoomedTerm} onZoom=${zoom} />
+          ${timeline.timings.length > 0 && html`<${Timings} timeline=${timeline} />`}
         `}
   `;
 }
@@ -118,6 +119,26 @@ function Changes({ timeline, zoomedTerm, onZoom }) {
           </tr>
         </thead>
         <tbody>${timeline.leaders.toReversed().map(row)}</tbody>
+      <//>
+    <//>
+  `;
+}
+
+/** @param {{timeline: Api.Timeline}} props */
+function Timings({ timeline }) {
+  return html`
+    <${Panel} title="Changes of timing" about="The leader chooses the timing by its distance to the voters.">
+      <${Table} label="Changes of timing">
+        <thead>
+          <tr><th>Time</th><th>Timing</th><th>Reason</th></tr>
+        </thead>
+        <tbody>
+          ${timeline.timings.toReversed().map(
+            ({ startMillis, timing, description }) => html`
+              <tr><td>${clockTime(startMillis)}</td><td><strong>${timing}</strong></td><td class="prose">${description}</td></tr>
+            `,
+          )}
+        </tbody>
       <//>
     <//>
   `;
