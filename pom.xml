@@ -620,10 +620,8 @@
               <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <excludes>
                 <exclude>io.tenure.client.shaded</exclude>
-                <!-- Deleted after 0.10.0; the changelog has the upgrade step. -->
-                <exclude>io.tenure.client.ReadOptions#ReadOptions(io.tenure.client.ReadMode,java.time.Duration,boolean)</exclude>
-                <exclude>io.tenure.client.ReadOptions#needsRevisions()</exclude>
-                <exclude>io.tenure.client.ReadOptions#withoutFormatUpgrade()</exclude>
+                <!-- Deleted after 0.11.0; the changelog has the upgrade step. -->
+                <exclude>io.tenure.client.TenureClient#upgradeFormat(int)</exclude>
               </excludes>
               <!-- The plugin does not load what it excludes. -->
               <ignoreMissingClassesByRegularExpressions>

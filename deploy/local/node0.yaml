@@ -82,9 +82,6 @@ profile: lan
 # clockDriftMax: 0.1
 # expiryGraceMillis: 0
 
-# This setting has only one value, so you can leave it out.
-# dataFormat: 6
-
 # Clusters across regions (docs/regions.md).
 # earlyCommit: false
 # links:

@@ -4,7 +4,6 @@ import io.tenure.cli.backup.BackupCommand;
 import io.tenure.cli.cluster.ClientsCommand;
 import io.tenure.cli.cluster.ClusterCommands;
 import io.tenure.cli.cluster.InitCommand;
-import io.tenure.cli.cluster.UpgradeFormatCommand;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.history.HistoryCommand;
 import io.tenure.cli.history.PurgeCommand;
@@ -84,8 +83,7 @@ final class Commands {
                             new Entry("slow", ClusterCommands.Slow.class),
                             new Entry("placement", ClusterCommands.Placement.class),
                             new Entry("transfer", ClusterCommands.Transfer.class),
-                            new Entry("init", InitCommand.class),
-                            new Entry("upgrade-format", UpgradeFormatCommand.class))),
+                            new Entry("init", InitCommand.class))),
             new Group(
                     "Other commands",
                     List.of(new Entry("shell", ShellCommand.class), new Entry("help", HelpCommand.class))));

@@ -1,6 +1,5 @@
 package io.tenure.cli;
 
-import io.tenure.cli.cluster.UpgradeFormatCommand;
 import io.tenure.cli.common.Connection;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.keys.AskOption;
@@ -97,7 +96,6 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         boolean takesCommand = !line.getSubcommands().isEmpty();
         boolean takesText = !takesCommand
                 && !(line.getCommand() instanceof MembersCommand.Change)
-                && !(line.getCommand() instanceof UpgradeFormatCommand)
                 && !line.getCommandSpec().qualifiedName().startsWith("kv user");
         if (first.startsWith("-")) {
             return unknownOption(first, line, takesText ? "; " + END_OF_OPTIONS + usage(line) : "");

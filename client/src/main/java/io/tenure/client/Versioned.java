@@ -8,9 +8,9 @@ import java.util.Optional;
 /** The state of a key at one moment: its value, if it existed, and its revision. It is immutable. */
 public final class Versioned {
     /**
-     * The revision of an existing key that has none: it was read from a cluster of version 0.10.0 that had never needed
-     * revisions, or from the history of such a cluster. A condition on this revision always fails, and its
-     * {@link Conflict} has the key's real revision.
+     * The revision of an existing key that has none: it was read from data of storage format 1, before its conversion
+     * or from its history. A condition on this revision always fails, and its {@link Conflict} has the key's real
+     * revision.
      */
     public static final long NO_REVISION = -1;
 
@@ -51,7 +51,7 @@ public final class Versioned {
 
     /**
      * Returns the key's revision, which grows with each change of the key and is never reused. It is 0 if the key was
-     * absent, and can be {@link #NO_REVISION} in data of version 0.10.0. Do not compare the revisions of different
+     * absent, and can be {@link #NO_REVISION} in data of storage format 1. Do not compare the revisions of different
      * keys.
      */
     public long revision() {

@@ -522,7 +522,7 @@ class KvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, register, history, revert, purge-history, backup, export, import, health, status, check, members, user, clients, slow, placement, transfer, init, upgrade-format, shell, help",
+                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, register, history, revert, purge-history, backup, export, import, health, status, check, members, user, clients, slow, placement, transfer, init, shell, help",
                 "restore f|kv: 'restore' is a command of the node; run 'tenure restore', as docs/backup.md describes",
                 "put a 1|kv: unknown command 'put'; use 'kv set KEY VALUE'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",

@@ -267,35 +267,4 @@ class MembersCommandTest {
         assertThat(out.toString()).contains("Usage: kv members remove", "--yes", "Exit codes:", "Examples:");
         assertThat(cluster.requests).hasValue(0);
     }
-
-    @Test
-    void upgradeFormatWaitsForTheConversionAndAsksForNone() {
-        leaderResponds(number -> withFormat(Math.min(number + 2, 6)));
-
-        assertThat(kv("upgrade-format -o json")).isZero();
-        assertThat(out.toString()).isEqualTo("{\"format\":6,\"upgraded\":true}\n");
-        assertThat(kv("upgrade-format --yes")).isZero();
-        assertThat(out.toString()).isEqualTo("The cluster has storage format 6.\n");
-        assertThat(requests).allMatch(request -> request.getUpgradeFormat() == 0);
-    }
-
-    @Test
-    void aLeaderOfThePreviousVersionConvertsOnlyWithYes() {
-        leaderResponds(number -> withFormat(
-                requests.stream().mapToInt(MembersRequest::getUpgradeFormat).reduce(1, Math::max)));
-
-        assertThat(kv("upgrade-format --to 4 --yes")).isZero();
-        assertThat(out.toString()).isEqualTo("The cluster has storage format 4.\n");
-        assertThat(kv("upgrade-format --to 4")).isZero();
-        assertThat(kv("upgrade-format --to 7")).isEqualTo(1);
-        assertThat(err.toString()).contains("must be 4, 5 or 6");
-        assertThat(kv("upgrade-format --timeout 2s")).isEqualTo(1);
-        assertThat(err.toString()).contains("has not converted yet", "--yes");
-        assertThat(kv("upgrade-format --yes")).isZero();
-        assertThat(out.toString()).isEqualTo("The cluster has storage format 6.\n");
-    }
-
-    private ClientReply.Builder withFormat(int format) {
-        return done().mergeMembers(MembersReply.newBuilder().setFormat(format).build());
-    }
 }

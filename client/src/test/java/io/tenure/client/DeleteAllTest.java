@@ -2,11 +2,9 @@ package io.tenure.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.Outcome;
-import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -40,11 +38,8 @@ final class DeleteAllTest {
         return TransactionReply.newBuilder().setHeld(true).setSettled(true).setChanged(true);
     }
 
-    private void serve(boolean deletesRanges, Supplier<ClientReply.Builder> deletion) {
+    private void serve(Supplier<ClientReply.Builder> deletion) {
         cluster.script = (node, request) -> {
-            if (request.hasScan()) {
-                return done().setScan(ScanReply.getDefaultInstance()).setDeletesRanges(deletesRanges);
-            }
             if (request.hasWatch()) {
                 return done().setWatch(WatchReply.newBuilder()
                         .addAllChanges(Collections.nCopies(3, KeyState.getDefaultInstance())));
@@ -53,9 +48,7 @@ final class DeleteAllTest {
                 return null;
             }
             sent.add(request.getTransaction());
-            return EtcdSteps.onlyDeletesRange(request.getTransaction())
-                    ? deletion.get()
-                    : done().setTransaction(changed());
+            return deletion.get();
         };
     }
 
@@ -66,24 +59,8 @@ final class DeleteAllTest {
     }
 
     @Test
-    void aLeaderThatMayHaveAnOldFormatGetsNoStepThatItWouldRefuseForever() {
-        serve(false, () -> ClientReply.newBuilder().setOutcome(Outcome.BUSY));
-
-        assertThat(deleteAll(cluster.options())).isZero();
-        assertThat(sent).isNotEmpty().noneMatch(EtcdSteps::onlyDeletesRange);
-    }
-
-    @Test
-    void aRangeThatTheLeaderRefusesLeavesInBatches() {
-        serve(true, () -> ClientReply.newBuilder().setOutcome(Outcome.INVALID));
-
-        assertThat(deleteAll(cluster.options())).isZero();
-        assertThat(sent).map(EtcdSteps::onlyDeletesRange).containsExactly(true, false);
-    }
-
-    @Test
     void aLostCountComesFromTheLogEntry() {
-        serve(true, () -> done().setTransaction(changed().setForgotten(true)));
+        serve(() -> done().setTransaction(changed().setForgotten(true)));
 
         assertThat(deleteAll(cluster.options())).isEqualTo(3);
     }
@@ -93,7 +70,7 @@ final class DeleteAllTest {
     void aDeletionOutlastsTheTimeoutWhileTheLeaderWorksOnIt() {
         Duration timeout = Duration.ofSeconds(3);
         AtomicLong endNanos = new AtomicLong();
-        serve(true, () -> {
+        serve(() -> {
             if (sent.size() == 1) {
                 endNanos.set(System.nanoTime() + timeout.plusMillis(1_500).toNanos());
                 return ClientReply.newBuilder().setOutcome(Outcome.UNKNOWN);

@@ -73,7 +73,7 @@ final class OptionsAreObeyedTest {
         try (TenureClient client = TenureClient.connect(options.withReadMode(ReadMode.QUORUM));
                 KeepAlive keepAlive = new KeepAlive(client, Duration.ofMinutes(1))) {
             assertThat(new Election(keepAlive, "leader").leader()).isEmpty();
-            client.deleteAll(KeyRange.all());
+            assertThat(client.count(KeyRange.all())).isZero();
         }
         assertThat(modes).containsOnly("get QUORUM", "scan QUORUM");
     }

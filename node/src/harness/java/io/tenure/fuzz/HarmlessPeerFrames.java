@@ -96,8 +96,7 @@ public final class HarmlessPeerFrames {
 
     private boolean isHarmless(PeerFrame frame) {
         if (frame.hasPublications()) {
-            return frame.getPublications().getPartsList().stream()
-                    .noneMatch(part -> PeerFrames.hasLongChannel(part) || part.getIsNote());
+            return frame.getPublications().getPartsCount() == 0;
         }
         if (frame.getCheck().getTerm() == term
                 && (frame.getCheck().hasHash() || frame.getCheck().hasResult())) {

@@ -2,7 +2,6 @@ package io.tenure.fuzz;
 
 import com.google.protobuf.ByteString;
 import io.tenure.cluster.RepairMessage;
-import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.CheckFrame;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.Publication;
@@ -82,26 +81,16 @@ public final class PeerFrames {
         return PeerFrame.newBuilder().setCheck(frame).build();
     }
 
-    /** A frame of Redis publications. Now and then a channel is too long, which is malformed. */
+    /** A frame of Redis publications. Its messages are random bytes, and so mostly malformed. */
     public PeerFrame publications() {
         Publications.Builder frame =
                 Publications.newBuilder().setLost(choices.onceIn(8)).setAcknowledgedBytes(choices.below(256) << 12);
         for (int left = choices.below(ENTRIES_MAX + 1); left > 0; left--) {
-            byte[] channel = choices.onceIn(32) ? new byte[Limits.KEY_BYTES_MAX + 1] : choices.bytes(8);
             frame.addParts(Publication.newBuilder()
-                    .setChannel(ByteString.copyFrom(channel))
                     .setMessage(ByteString.copyFrom(choices.bytes(40)))
-                    .setContinued(choices.flip())
-                    .setIsNote(channel.length == 0)
-                    .setLost(choices.onceIn(8))
-                    .setUsersVersion(choices.below(4)));
+                    .setContinued(choices.flip()));
         }
         return PeerFrame.newBuilder().setPublications(frame).build();
-    }
-
-    /** A node refuses a part with too long a channel name, unless the part continues a message. */
-    public static boolean hasLongChannel(Publication part) {
-        return part.getChannel().size() > Limits.KEY_BYTES_MAX;
     }
 
     private Message append(long term) {

@@ -24,9 +24,6 @@ import java.util.function.Supplier;
  * declares that it is rejoining. Confined to the network thread.
  */
 public final class KnownPeers {
-    /** The boot ID of a ban. After a rollback, version 0.10.0 needs it to tell the peer that its directory is old. */
-    private static final long CONFIRMED_BAN = 1;
-
     private static final String WAY_OUT =
             "it has lost its votes, lease promises and acknowledged writes. To recover: stop"
                     + " that node and check that its disk is mounted. If its own data directory is"
@@ -219,7 +216,7 @@ public final class KnownPeers {
      */
     void banIfOld(KnownPeer peer, Objection objection) {
         if (objection != null && objection.kind() == PeerRefusal.OLD_DIRECTORY) {
-            remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, CONFIRMED_BAN));
+            remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, 0));
         }
     }
 
@@ -299,7 +296,7 @@ public final class KnownPeers {
         if (last == null || rejoining.contains(peer)) {
             return false;
         }
-        remember(new KnownPeer(peer, last.incarnation(), KnownPeer.SHUT_OUT, CONFIRMED_BAN));
+        remember(new KnownPeer(peer, last.incarnation(), KnownPeer.SHUT_OUT, 0));
         shutOut.forEach(listener -> listener.accept(peer));
         return true;
     }

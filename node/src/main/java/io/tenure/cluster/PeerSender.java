@@ -29,11 +29,6 @@ public interface PeerSender {
         return "";
     }
 
-    /** Whether the peer's latest handshake has shown that it would serve the keys of a partly deleted range. */
-    default boolean lacksDeletionInParts(int peer) {
-        return false;
-    }
-
     /** Returns a running total of the bytes sent to the peer and received from it. */
     default long bytesCarried(int peer) {
         return 0;

@@ -25,7 +25,6 @@ public final class SettingsKeys {
             "earlyCommit",
             "clockDriftMax",
             "expiryGraceMillis",
-            "dataFormat",
             "threading",
             "ioThreads",
             "limits",

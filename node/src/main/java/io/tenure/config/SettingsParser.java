@@ -9,7 +9,6 @@ import io.tenure.config.Settings.Timing;
 import io.tenure.protocol.HostPort;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.lease.KeyPrefixes;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.PrefixText;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,8 +28,6 @@ final class SettingsParser {
     private static final double CLOCK_DRIFT_MAX = 0.1;
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
-
-    private static final Pattern DATA_FORMAT = Pattern.compile(Integer.toString(Format.LATEST));
 
     private final SettingsSection top;
 
@@ -112,11 +109,6 @@ final class SettingsParser {
         SettingsRedis redis = SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports, profile);
         SettingsHttp http = SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports);
         SettingsEtcd etcd = SettingsEtcd.read(top.section("etcd", SettingsKeys.ETCD), ports);
-        top.matching(
-                "dataFormat",
-                false,
-                DATA_FORMAT,
-                "only " + Format.LATEST + ", which every cluster gets anyway; delete this line");
         SettingsSection dump = top.section("dump", SettingsKeys.DUMP);
         return new Settings(
                 top.source(),

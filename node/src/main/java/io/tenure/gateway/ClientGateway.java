@@ -230,9 +230,7 @@ public final class ClientGateway implements Stage {
     public HelloReply writeCapabilities() {
         return HelloReply.newBuilder()
                 .setBatchWritesMax(Math.min(Limits.BATCH_WRITES_MAX, limits.ticketsPerClientMax()))
-                .setBatchesCallers(true)
                 .setWrittenKeyBytesMax(limits.keyBytesMax())
-                .setAwaitsApplied(true)
                 .setEarlyCommit(replica.published().earlyCommit())
                 .setHasGeoTiming(replica.published().hasGeoTiming())
                 .build();

@@ -165,7 +165,7 @@ final class RequestGate {
         if (request.getInit()) {
             return "INIT";
         }
-        return (request.getUpgradeFormat() == 0 ? "MEMBERS" : "UPGRADE-FORMAT to " + request.getUpgradeFormat())
+        return "MEMBERS"
                 + (request.hasJoin() ? " join " + request.getJoin().getPeerAddress() : "")
                 + (request.hasUpdate() ? describe(request.getUpdate()) : "")
                 + (request.getAddCount() > 0 ? " add " + request.getAddList() : "")

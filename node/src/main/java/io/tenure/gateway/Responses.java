@@ -263,7 +263,7 @@ final class Responses {
                 .setIndex(page.index())
                 .setAgeMillis(slot.kind == Tickets.Kind.GET_SESSION ? LocalRead.UNKNOWN_AGE : 0)
                 .setScan(TxnResultCodec.page(page, clusterMillis()))
-                .setDeletesRanges(replica.store().hidesKeys())
+                .setDeletesRanges(true)
                 .build();
     }
 

@@ -137,7 +137,6 @@ final class RaftAgent implements Stage {
                 pending,
                 published.renewals(),
                 clock,
-                peer -> queues.sender().lacksDeletionInParts(peer),
                 this::step);
         meter = new RaftMeter(
                 raft,

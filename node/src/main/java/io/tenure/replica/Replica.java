@@ -170,7 +170,8 @@ public final class Replica {
                 clock.nanoTime());
         storage.members.empty().forEach(peer -> raft.step(clock.nanoTime(), new Input.KnownEmpty(peer)));
         FormatConversion conversion = new FormatConversion(raft, store());
-        storage.schedule.onlyIf(conversion::allowsSnapshot);
+        // A snapshot from before the conversion would claim revisions and versions that are not fixed yet.
+        storage.schedule.onlyIf(store()::hasLatestFormat);
         UserLines lines =
                 new UserLines(store(), access::users, published, raft.log().lastIndex());
         SessionIssuer issuer = new SessionIssuer(new SplittableRandom(identity.bootId()));

@@ -154,7 +154,7 @@ public interface Needs {
     }
 
     private static Privilege privilegeFor(MembersRequest request) {
-        if (request.getUpgradeFormat() != 0 || request.getInit()) {
+        if (request.getInit()) {
             return Privilege.ADMIN;
         }
         return isChange(request) ? Privilege.MEMBERS : Privilege.MONITOR;

@@ -39,7 +39,7 @@ public final class HandshakeValidator {
                 .addTo(objection == null ? accept() : refuse(objection.reason()).setPeerRefusal(objection.kind()))
                 .setRemoved(isRemoved)
                 .setFormatRead(Format.LATEST)
-                .setFormatAllowed(Format.LATEST)
+                .setDeletesInParts(true)
                 .build();
     }
 
@@ -74,7 +74,7 @@ public final class HandshakeValidator {
         if (reply.getNodeId() != target) {
             return "it is node " + reply.getNodeId() + ", not node " + target;
         }
-        if (reply.getFormatRead() < Format.LATEST) {
+        if (reply.getFormatRead() < Format.LATEST || !reply.getDeletesInParts()) {
             return tooOld(target);
         }
         String otherMembers = membership.objectionToUid(target, reply.getClusterUid());
@@ -159,7 +159,7 @@ public final class HandshakeValidator {
 
     private String tooOld(int peer) {
         return "node " + peer + " runs a version that is too old for node " + self.nodeId()
-                + "; upgrade it to version 0.10.0 first";
+                + "; upgrade it to version 0.11.0 first";
     }
 
     private String otherCluster(Hello hello) {

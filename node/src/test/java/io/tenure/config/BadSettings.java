@@ -127,7 +127,7 @@ public final class BadSettings {
         added(
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, preallocateLog, profile, "
-                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, strictLease, quorumReads, earlyCommit, clockDriftMax, expiryGraceMillis, dataFormat, threading, ioThreads, "
+                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, strictLease, quorumReads, earlyCommit, clockDriftMax, expiryGraceMillis, threading, ioThreads, "
                         + "limits, snapshots, scrub, check, history, links, placement, redis, http, etcd, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(

@@ -401,20 +401,6 @@ final class SettingsTest {
         assertThat(Settings.load(good).nodeId()).isZero();
     }
 
-    @Test
-    void theOnlyDataFormatIsTheLatestAndChangesNothing() {
-        String text = "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: 'h:1', client: 'h:2'}]\n";
-        assertThat(Settings.parse("node.yaml", text + "dataFormat: 6").summary())
-                .isEqualTo(Settings.parse("node.yaml", text).summary());
-        for (String other : List.of("auto", "5", "7")) {
-            assertThatThrownBy(() -> Settings.parse("node.yaml", text + "dataFormat: " + other))
-                    .hasMessage("node.yaml:4: dataFormat: " + other
-                            + " is not allowed; allowed: only 6, which every cluster gets anyway; delete this line");
-        }
-        assertThatThrownBy(() -> Settings.parse("node.yaml", text + "formatMax: 6"))
-                .hasMessageStartingWith("node.yaml:4: formatMax is not a setting");
-    }
-
     private static void assertRefused(Path file, String message) {
         assertThatThrownBy(() -> Settings.load(file))
                 .isInstanceOf(SettingsException.class)

@@ -180,7 +180,6 @@ final class SecuredPortsFuzzTest {
                 .setTargetNodeId(leader)
                 .addAllMembers(List.of(0, 1, 2))
                 .setFormatRead(Format.LATEST)
-                .setFormatAllowed(Format.LATEST)
                 .build();
     }
 

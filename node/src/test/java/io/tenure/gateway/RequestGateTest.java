@@ -153,8 +153,6 @@ final class RequestGateTest {
                 Map.of(
                         request().setMembers(MembersRequest.newBuilder().setBasedOn(-1)),
                         MONITORS,
-                        request().setMembers(MembersRequest.newBuilder().setUpgradeFormat(4)),
-                        ADMINS,
                         request().setMembers(MembersRequest.newBuilder().setInit(true)),
                         ADMINS,
                         request().setMembers(MembersRequest.newBuilder().addRemove(0)),
@@ -331,16 +329,6 @@ final class RequestGateTest {
         assertThat(reply.getOutcome()).isEqualTo(Outcome.NOT_LEADER);
         assertThat(reply.getReason()).contains("may not write");
         assertThat(node.ring.isEmpty()).isTrue();
-    }
-
-    @Test
-    void aFormatUpgradeIsAudited() {
-        node.gateway.onRequest(
-                connect(Identity.ROOT),
-                request()
-                        .setMembers(MembersRequest.newBuilder().setUpgradeFormat(4))
-                        .build());
-        assertThat(node.audit.lines).containsExactly("allowed root UPGRADE-FORMAT to 4");
     }
 
     @Test

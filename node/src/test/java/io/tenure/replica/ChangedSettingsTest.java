@@ -54,7 +54,6 @@ final class ChangedSettingsTest {
             Map.entry("quorumReads", List.of("false", "true")),
             Map.entry("expiryGraceMillis", List.of("0", "60000")),
             Map.entry("clockDriftMax", List.of("0.001", "0.2")),
-            Map.entry("dataFormat", List.of("6", "6")),
             Map.entry("members[].readLeasePrefixes", List.of("[na]", "[k, large]")),
             Map.entry("threading", List.of("shared", "dedicated")),
             Map.entry("ioThreads", List.of("0", "2")),

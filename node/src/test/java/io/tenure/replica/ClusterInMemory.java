@@ -73,9 +73,6 @@ final class ClusterInMemory {
     private String heldRole = "";
     private MemoryBounds memory = MemoryBounds.NONE;
 
-    /** The member whose handshake is that of version 0.10.0, or -1. */
-    int oldMember = -1;
-
     /** Decides which messages arrive. */
     interface Filter {
         boolean passes(int from, int to, PeerMessage message);
@@ -130,11 +127,6 @@ final class ClusterInMemory {
         @Override
         public boolean send(int peer, PeerMessage message) {
             return wire.add(new Packet(id, peer, codec.encode(message).toByteString()));
-        }
-
-        @Override
-        public boolean lacksDeletionInParts(int peer) {
-            return peer == oldMember;
         }
 
         @Override

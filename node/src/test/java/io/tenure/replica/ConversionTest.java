@@ -38,7 +38,6 @@ import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.wal.OldLogs;
-import io.tenure.transport.LoggedLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -51,24 +50,19 @@ final class ConversionTest {
     private long number;
 
     @Test
-    void aFollowerOfAnOldLeaderWritesNoSnapshotAndWarnsOnce() {
-        try (LoggedLines output = new LoggedLines()) {
-            start(1, "snapshots: {everyLogBytes: 1 KiB}", OldLogs.of());
-            for (int i = 1; i <= 20; i++) {
-                replicate(LineEncoder.set("key", "v".repeat(1000), 5, i, 0));
-            }
-            assertThat(hasSnapshot()).isFalse();
-            assertThat(cluster.node(1).gateway().hasRevisionsAt(22)).isFalse();
-            assertThat(output.lines())
-                    .filteredOn(line -> line.contains("Upgrade the leader"))
-                    .hasSize(1);
-
-            IntStream.rangeClosed(2, Format.LATEST).forEach(next -> replicate(LineEncoder.formatUpgrade(next, 0)));
-            replicate(LineEncoder.set("key", "v", 5, 21, 0));
-            cluster.await(this::hasSnapshot);
-            assertThat(cluster.node(1).gateway().hasRevisionsAt(21)).isFalse();
-            assertThat(cluster.node(1).gateway().hasRevisionsAt(27)).isTrue();
+    void aFollowerWritesNoSnapshotBeforeTheConversion() {
+        start(1, "snapshots: {everyLogBytes: 1 KiB}", OldLogs.of());
+        for (int i = 1; i <= 20; i++) {
+            replicate(LineEncoder.set("key", "v".repeat(1000), 5, i, 0));
         }
+        assertThat(hasSnapshot()).isFalse();
+        assertThat(cluster.node(1).gateway().hasRevisionsAt(22)).isFalse();
+
+        IntStream.rangeClosed(2, Format.LATEST).forEach(next -> replicate(LineEncoder.formatUpgrade(next, 0)));
+        replicate(LineEncoder.set("key", "v", 5, 21, 0));
+        cluster.await(this::hasSnapshot);
+        assertThat(cluster.node(1).gateway().hasRevisionsAt(21)).isFalse();
+        assertThat(cluster.node(1).gateway().hasRevisionsAt(27)).isTrue();
     }
 
     @Test
@@ -96,12 +90,10 @@ final class ConversionTest {
         Replica leader = cluster.node(cluster.leader());
         cluster.await(() -> leader.raft().log().lastIndex() == 8);
         session = cluster.openSession();
-        MembersRequest.Builder upgrade = MembersRequest.newBuilder().setUpgradeFormat(Format.LATEST);
         MembersRequest.Builder update =
                 MembersRequest.newBuilder().setUpdate(MemberUpdate.newBuilder().setRegion("eu"));
 
         assertThat(write(StepKind.DELETE, "key").getOutcome()).isEqualTo(Outcome.BUSY);
-        assertThat(ask(upgrade).getMembers().getWaitingFor()).isNotEmpty();
         assertThat(ask(update).getMembers().getWaitingFor()).isNotEmpty();
         assertThat(stepsToAddAUser(leader)).isEmpty();
         assertThat(leader.raft().lease()).as("nothing else is missing").isNotNull();
@@ -109,8 +101,6 @@ final class ConversionTest {
 
         cluster.filter((from, to, message) -> true);
         cluster.settle();
-        assertThat(ask(upgrade).getMembers().getDone()).isTrue();
-        assertThat(ask(upgrade.setUpgradeFormat(Format.LATEST + 1)).getReason()).contains("no storage format above 6");
         assertThat(stepsToAddAUser(leader)).hasSize(1);
         ask(update);
         assertThat(leader.raft().configuration().position().index()).isEqualTo(9);
@@ -153,7 +143,7 @@ final class ConversionTest {
         cluster.start(settings);
     }
 
-    /** Plays node 0 as a leader of version 0.10.0, which commits an entry on node 1. */
+    /** Plays node 0 as a leader that has not converted yet, and commits an entry on node 1. */
     private void replicate(Entry entry) {
         EntryId last = cluster.node(1).raft().log().last();
         cluster.receive(0, 1, new Message.AppendEntry(0, last, List.of(entry), last.index() + 1, 0, 0, ++number));

@@ -163,13 +163,9 @@ final class EtcdStepsTest {
     }
 
     @Test
-    void aRangeLeavesInPartsOnlyIfAllMembersHideIt() {
+    void aRangeBeyondOneEntryLeavesInParts() {
         fillBeyondOneEntry();
 
-        cluster.nodes.oldMember = (cluster.nodes.leader() + 1) % 3;
-        assertThat(cluster.send(transaction(deleteRange("k", "m"))).get().getReason())
-                .contains("all nodes run version");
-        cluster.nodes.oldMember = -1;
         assertThat(numbers(cluster.run(deleteRange("k", "m")))).containsExactly(10_001L);
         cluster.nodes.await(() -> cluster.store().size() == 0);
     }

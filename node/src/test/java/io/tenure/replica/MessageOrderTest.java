@@ -11,7 +11,6 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
-import io.tenure.protocol.proto.Publication;
 import io.tenure.protocol.proto.PublishRequest;
 import io.tenure.protocol.proto.Reservation;
 import io.tenure.protocol.proto.SessionOpened;
@@ -316,19 +315,6 @@ final class MessageOrderTest {
         assertThat(await(replies).getOutcome()).isNotEqualTo(Outcome.DONE);
         assertThat(terms).doesNotContain(term + 1);
         assertThat(listeners).allMatch(listener -> listener.messages.isEmpty());
-    }
-
-    @Test
-    void aWriteOfThePreviousVersionWhoseMessagesMayNeverFollowDisconnectsSubscribers() {
-        nodes.pubSub(third)
-                .onPublication(Publication.newBuilder()
-                        .setChannel(CHANNEL)
-                        .setLost(true)
-                        .build());
-        cluster.passMillis(1);
-
-        assertReceived(third, false);
-        assertReceived(leader, true);
     }
 
     @ParameterizedTest

@@ -116,7 +116,6 @@ final class ReadLeasesTest {
             String[] update = {
                 "members", "update", "" + holder, "--read-lease-prefix", "config/", "--read-lease-prefix", "a b"
             };
-            assertThat(KvRun.of(client, "upgrade-format").out()).contains("has storage format 6");
 
             client.changeMembers(MemberChange.update(holder).withReadLease(true));
             assertThat(KvRun.of(client, update).out()).contains("read lease for a b, config/");

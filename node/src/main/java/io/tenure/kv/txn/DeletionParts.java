@@ -59,7 +59,7 @@ public final class DeletionParts {
             if (key != null) {
                 keyBytes += key.size();
                 next = Spans.behind(key).toByteArray();
-                // Only a leader of version 0.10.0 can have accepted a later write, and it has acknowledged that.
+                // Data that version 0.10.0 has stored can have a later write, which was acknowledged.
                 if (scan.found().revision < deletion.firstIndex()) {
                     changes.add(LeaseEnding.change(Operation.DEL, key, ByteString.EMPTY, 0));
                 }

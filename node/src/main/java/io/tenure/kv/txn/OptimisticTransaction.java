@@ -224,12 +224,12 @@ public final class OptimisticTransaction extends KeySource {
     }
 
     /** Returns which limit the commit would exceed, or null if it would exceed none. */
-    public String excess(int writtenKeysMax) {
+    public String excess() {
         if (validatedKeys > READ_KEYS_MAX) {
             return "reads more than " + READ_KEYS_MAX + " keys";
         }
-        if (steps > writtenKeysMax) {
-            return "writes more than " + writtenKeysMax + " keys";
+        if (steps > Limits.ATOMIC_KEYS_MAX) {
+            return "writes more than " + Limits.ATOMIC_KEYS_MAX + " keys";
         }
         int bytesMax = valueBytesMax + Limits.KEY_BYTES_MAX;
         return writtenBytes > bytesMax || wireBytes > Limits.clientFrameBytesMax(valueBytesMax) - HEADER_BYTES

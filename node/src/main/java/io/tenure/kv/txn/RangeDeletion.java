@@ -79,7 +79,6 @@ final class RangeDeletion {
     private TooLargeException tooLarge() {
         return new TooLargeException("nothing was deleted, because Tenure deletes at most " + Limits.ATOMIC_KEYS_MAX
                 + " keys, whose names total at most " + keyBytesMax
-                + " bytes, in one transaction. Delete each range with a request of its own, which has no limit once"
-                + " all nodes run version 0.11.0 or later");
+                + " bytes, in one transaction. Delete each range with a request of its own, which has no limit");
     }
 }

@@ -21,7 +21,7 @@ public record StorageFormat(int number, long revisionsIndex, long sinceIndex) {
 
     /** Why a node whose cluster is not converted yet refuses work that needs a new snapshot. */
     public static final String WRITES_NO_SNAPSHOT =
-            "it writes no snapshot until the leader runs its version too; finish the upgrade first";
+            "it writes no snapshot until the leader has converted the cluster's old data; try again then";
 
     /** Returns the format after the entry {@code FORMAT next} at this index. */
     public StorageFormat upgradedTo(int next, long index) {

@@ -9,7 +9,6 @@ import io.tenure.model.request.Response;
 import io.tenure.protocol.proto.CheckFrame;
 import io.tenure.protocol.proto.CheckReply;
 import io.tenure.protocol.proto.CheckRequest;
-import io.tenure.protocol.proto.CheckResult;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.protocol.proto.StateHash;
@@ -254,7 +253,7 @@ public final class ConsistencyCheck {
         if (!isOutvoted) {
             lastResult = frame;
             isOutvoted = findings.members(MemberCheck.State.DIFFERENT).contains(self)
-                    && raft.configuration().isQuorum(witnessesIn(frame.getResult())::contains);
+                    && !frame.getResult().getUndecided();
         }
         isCopy &= raft.isRejoining()
                 || findings.members(MemberCheck.State.EQUAL).size()
@@ -264,15 +263,6 @@ public final class ConsistencyCheck {
         } else if (startAttemptsLeft > 0 && job.state() != HashJob.State.WAITING) {
             startAttemptsLeft--;
         }
-    }
-
-    /** A leader of version 0.10.0 lets copies decide too, so each member counts the others by itself. */
-    private static List<Integer> witnessesIn(CheckResult result) {
-        return result.getMembersList().stream()
-                .filter(member -> member.getState() == MemberCheck.State.EQUAL
-                        && !member.getHash().getIsCopy())
-                .map(MemberCheck::getNodeId)
-                .toList();
     }
 
     private void send(int to, CheckFrame frame) {

@@ -147,7 +147,7 @@ final class ChangePlan {
                 "the cluster has " + members.size() + " members, which is the limit; remove one first");
         require(
                 join.getFormatAllowed() >= Format.LATEST,
-                "the new node runs an older version, or has the setting formatMax. Start it with the cluster's version");
+                "the new node runs an older version. Start it with the cluster's version");
         Member learner = new Member(
                 id,
                 Member.Role.LEARNER,

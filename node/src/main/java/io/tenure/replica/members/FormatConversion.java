@@ -28,7 +28,6 @@ public final class FormatConversion {
     private long appendedIndex;
 
     private long appendedTerm = -1;
-    private boolean hasWarned;
 
     public FormatConversion(Raft raft, StateMachine store) {
         this.raft = raft;
@@ -38,21 +37,6 @@ public final class FormatConversion {
     /** Whether the store has the latest format, and all entries of earlier terms. */
     public boolean isStoreCurrent() {
         return hasAppliedOwnEntry() && store.hasLatestFormat();
-    }
-
-    /**
-     * Whether this node may write a snapshot. One from before the conversion would claim revisions and versions that
-     * are not fixed yet. It warns once if the leader has begun its term and has not converted.
-     */
-    public boolean allowsSnapshot() {
-        boolean followsLeader = raft.role() == Role.FOLLOWER && hasAppliedOwnEntry();
-        boolean isAllowed = store.hasLatestFormat();
-        if (!isAllowed && followsLeader && !hasWarned) {
-            hasWarned = true;
-            LOGGER.warn(
-                    "this node writes no snapshot while the leader runs an older version, so its log grows. Upgrade the leader (docs/members.md#upgrade)");
-        }
-        return isAllowed;
     }
 
     int appliedFormat() {
@@ -74,8 +58,7 @@ public final class FormatConversion {
         if (!isDue) {
             return;
         }
-        // Version 0.10.0 writes an unreadable snapshot if a line is skipped. The moves come after format 4 and 5,
-        // because they may need Base64 and kept keys.
+        // The moves come after format 4 and 5, because they may need Base64 and kept keys.
         for (int next = appliedFormat() + 1; next < Format.LATEST; next++) {
             if (!append(step, LineEncoder.formatUpgrade(next, term))) {
                 return;

@@ -19,7 +19,6 @@ import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.ConfigurationText;
-import io.tenure.storage.entry.Format;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,29 +92,13 @@ public final class MemberRequests {
         }
     }
 
-    /** Whether the request changes the members, instead of listing them or waiting for the conversion. */
+    /** Whether the request changes the members, instead of listing them. */
     public static boolean isChange(MembersRequest request) {
         return ChangePlan.isChange(request);
     }
 
     private Optional<String> takeStep(MembersRequest request, Consumer<Input> step) throws ChangePlan.RefusedException {
-        if (request.getUpgradeFormat() != 0) {
-            return awaitConversion(request);
-        }
         return ChangePlan.isChange(request) ? proceed(request, step) : Optional.empty();
-    }
-
-    /** Returns what the conversion waits for; empty if it is complete. */
-    private Optional<String> awaitConversion(MembersRequest request) throws ChangePlan.RefusedException {
-        if (ChangePlan.isChange(request)) {
-            throw new ChangePlan.RefusedException("a request can upgrade the format or change members, but not both");
-        }
-        if (Integer.compareUnsigned(request.getUpgradeFormat(), Format.LATEST) > 0) {
-            throw new ChangePlan.RefusedException("the leader's version has no storage format above " + Format.LATEST);
-        }
-        return conversion.isStoreCurrent()
-                ? Optional.empty()
-                : Optional.of(describe(new Obstacle(Obstacle.Kind.NEW_LEADER, List.of())));
     }
 
     /**

@@ -27,7 +27,6 @@ import io.tenure.storage.entry.Change;
 import io.tenure.storage.entry.SessionTag;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -55,9 +54,6 @@ final class LargeDeletion {
     private final TurnBudget budget;
     private final Consumer<Input> step;
 
-    /** Whether a member is known to run a version that would show a partly deleted range. */
-    private final BooleanSupplier hasOldMember;
-
     /** The term that this node leads, or -1. */
     private long ledTerm = -1;
 
@@ -81,18 +77,12 @@ final class LargeDeletion {
     private int requestHash;
 
     LargeDeletion(
-            ReplicaState state,
-            Proposals proposals,
-            PendingRequests pending,
-            TurnBudget budget,
-            BooleanSupplier hasOldMember,
-            Consumer<Input> step) {
+            ReplicaState state, Proposals proposals, PendingRequests pending, TurnBudget budget, Consumer<Input> step) {
         raft = state.raft();
         store = state.store();
         this.proposals = proposals;
         this.pending = pending;
         this.budget = budget;
-        this.hasOldMember = hasOldMember;
         this.step = step;
     }
 
@@ -188,11 +178,7 @@ final class LargeDeletion {
         return current.range().overlaps(new KeyInterval(start.toByteArray(), end.toByteArray()));
     }
 
-    /** Whether a transaction that has proved too large may be passed to {@link #begin}. */
-    boolean accepts(TransactionRequest transaction) {
-        return EtcdSteps.onlyDeletesRange(transaction) && !hasOldMember.getAsBoolean();
-    }
-
+    /** Begins a transaction that only deletes a range, and has proved too large. */
     void begin(long request, TransactionRequest transaction, int hash) {
         if (current != null) {
             holdBack(request);

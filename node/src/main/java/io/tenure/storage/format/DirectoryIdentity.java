@@ -44,7 +44,7 @@ public record DirectoryIdentity(String clusterId, int nodeId) {
         return new DirectoryIdentity(plain().clusterId + " (needs a release that reads " + needed + ")", nodeId);
     }
 
-    /** Lists every upgrade, as version 0.10.0 does. Formats 3 to 5 repeat the index of the newest one. */
+    /** Lists every upgrade. Formats 3 to 5 repeat the index of the newest one. */
     private static String upgrades(StorageFormat format) {
         StringBuilder text = new StringBuilder("format " + format.number() + ", since entry " + format.sinceIndex());
         for (int number = format.number() - 1; number >= 2; number--) {

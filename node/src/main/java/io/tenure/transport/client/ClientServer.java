@@ -213,10 +213,8 @@ public final class ClientServer {
                 .mergeFrom(gateway.clusterIdentity().asHello())
                 .mergeFrom(gateway.writeCapabilities())
                 .setRunsScripts(gateway.runsScripts())
-                .setOrdersMessages(true)
                 .setClientAddress(ownAddress.get())
                 .setTunnels(entrance.filter(Entrance::isOpen).isPresent() && !hello.getTunneled())
-                .setSendsKeepalives(true)
                 .addAllRedisDatabases(redisDatabases)
                 .build();
     }

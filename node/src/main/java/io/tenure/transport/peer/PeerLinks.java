@@ -141,12 +141,6 @@ public final class PeerLinks implements PeerSender {
         return link != null && link.isUp();
     }
 
-    @Override
-    public boolean lacksDeletionInParts(int peer) {
-        PeerLink link = links.get(peer);
-        return link != null && link.lacksDeletionInParts();
-    }
-
     /** Returns the addresses of a peer's ports, or none while its link is down. Any thread. */
     public PortAddresses portAddresses(int peer) {
         PeerLink link = links.get(peer);

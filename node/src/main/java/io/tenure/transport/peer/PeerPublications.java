@@ -29,9 +29,7 @@ public final class PeerPublications {
 
     /** Receives what peers publish. */
     public interface Listener {
-        void onPublication(Publication publication);
-
-        default void onNote(int peer, PubSubNote note) {}
+        void onNote(int peer, PubSubNote note);
 
         /** A part of a message or of a large log entry has arrived, and more will follow. */
         default void onProgress(int peer) {}
@@ -187,10 +185,8 @@ public final class PeerPublications {
                             .setMessage(unfinished.getMessage().concat(part.getMessage()))
                             .setContinued(part.getContinued())
                             .build();
-            if (joined.getChannel().size() > Limits.KEY_BYTES_MAX
-                    || joined.getMessage().size()
-                            > Limits.VALUE_BYTES_MAX_HIGHEST + (joined.getIsNote() ? NOTE_REST_BYTES_MAX : 0)) {
-                throw new MalformedFrameException("a publication whose channel or message is too long");
+            if (joined.getMessage().size() > Limits.VALUE_BYTES_MAX_HIGHEST + NOTE_REST_BYTES_MAX) {
+                throw new MalformedFrameException("a publication that is too long");
             }
             setUnfinished(joined.getContinued() ? joined : null);
             if (listener == null) {
@@ -198,10 +194,8 @@ public final class PeerPublications {
             }
             if (unfinished != null) {
                 listener.onProgress(peer);
-            } else if (joined.getIsNote()) {
-                listener.onNote(peer, parseNote(joined.getMessage()));
             } else {
-                listener.onPublication(joined);
+                listener.onNote(peer, parseNote(joined.getMessage()));
             }
         }
 

@@ -64,7 +64,7 @@ public final class PeerServer {
 
     private static final int STRANGERS_MAX = 16;
 
-    /** Has bit N set for the message in field N of {@code PeerFrame}. Version 0.10.0 sends no other message. */
+    /** Has bit N set for the message in field N of {@code PeerFrame}. */
     private static final long PEER_MESSAGES = Arrays.stream(PeerFrame.MessageCase.values())
             .filter(message -> message != PeerFrame.MessageCase.MESSAGE_NOT_SET)
             .mapToLong(message -> 1L << message.getNumber())
@@ -258,8 +258,6 @@ public final class PeerServer {
             }
             reply = ports.addTo(validator.validatePeer(hello, membership, revisionBefore)).toBuilder()
                     .setPeerMessages(PEER_MESSAGES)
-                    .setOrdersMessages(true)
-                    .setDeletesInParts(true)
                     .build();
             return reply;
         }

@@ -33,14 +33,12 @@ final class PublicationQueue {
     }
 
     static int bytesOf(Publication part) {
-        return PART_OVERHEAD_BYTES
-                + part.getChannel().size()
-                + part.getMessage().size();
+        return PART_OVERHEAD_BYTES + part.getMessage().size();
     }
 
     void add(Publication publication) {
         // A single message may exceed the queue limit. Exempt it here, so that adding a heartbeat does not drop it.
-        long exemptBytes = waiting.isEmpty() || !publication.getIsNote() ? 0 : bytesOf(waiting.element());
+        long exemptBytes = waiting.isEmpty() ? 0 : bytesOf(waiting.element());
         if (!waiting.isEmpty() && waitingBytes - exemptBytes + bytesOf(publication) > bytesMax) {
             dropAll();
         }

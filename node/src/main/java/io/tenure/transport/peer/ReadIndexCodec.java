@@ -116,7 +116,6 @@ final class ReadIndexCodec {
         return ReadIndex.newBuilder()
                 .setTerm(question.term())
                 .setNumber(question.number())
-                .setAwaitsOffers(true)
                 .setNeedsMajority(question.needsMajority())
                 .setSentMillis(question.sentMillis())
                 .build();

@@ -176,7 +176,6 @@ final class EtcdPortTest {
         try (ClusterWithPorts cluster = new ClusterWithPorts("some", directory, 3);
                 GrpcClient first = cluster.connectEtcd(0);
                 GrpcClient second = cluster.connectEtcd(1)) {
-            cluster.setSettings("dataFormat: 6");
             cluster.setEtcdPorts(id -> id == 0, "");
             cluster.start(0);
             Await.until(

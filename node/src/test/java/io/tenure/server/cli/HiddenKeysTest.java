@@ -23,7 +23,6 @@ import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.NativeLeases;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.wal.OldLogs;
 import io.tenure.transport.Await;
 import java.io.BufferedReader;
@@ -73,7 +72,6 @@ final class HiddenKeysTest {
         cluster = ClusterWithPorts.steady(directory, 1, "");
         client = cluster.client();
         leases = new NativeLeases(client);
-        client.upgradeFormat(Format.LATEST);
         client.set("plain", "1");
         leases.grant(LEASE, TTL_SECONDS);
         leases.grant(2, 60);

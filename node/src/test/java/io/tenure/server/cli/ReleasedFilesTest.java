@@ -63,7 +63,7 @@ final class ReleasedFilesTest {
         }
         TenureRun.succeed("verify", "--data", data.toString());
         start(settings);
-        client.upgradeFormat(Format.LATEST);
+        Await.until("the conversion", () -> client.storageFormat() == Format.LATEST);
         return data;
     }
 

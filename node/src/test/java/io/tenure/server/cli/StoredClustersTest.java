@@ -188,7 +188,7 @@ final class StoredClustersTest {
         cluster.setSettings("security: none");
         try {
             cluster.startAll();
-            cluster.client().upgradeFormat(Format.LATEST);
+            Await.until("the conversion", () -> cluster.client().storageFormat() == Format.LATEST);
             Await.until(
                     "all members are converted and equal",
                     cluster.client()::checkConsistency,

@@ -232,7 +232,6 @@ public final class SimHandshake {
                 .setRejoining(self.rejoining())
                 .setTargetNodeId(peer)
                 .setFormatRead(Format.LATEST)
-                .setFormatAllowed(Format.LATEST)
                 .build();
     }
 

@@ -18,7 +18,7 @@ final class DirectoryIdentityTest {
     private static final DirectoryIdentity PLAIN = new DirectoryIdentity("a", 3);
 
     @Test
-    void aNewLogHasASuffixThatThePreviousVersionRefuses() {
+    void aNewLogHasASuffixThatOldVersionsRefuse() {
         DirectoryIdentity born = PLAIN.with(StorageFormat.FROM_START);
 
         assertThat(born.clusterId())
@@ -31,7 +31,7 @@ final class DirectoryIdentityTest {
     }
 
     @Test
-    void eachStepOfAConversionHasASuffixThatThePreviousVersionAccepts() {
+    void eachStepOfAConversionHasASuffixOfTheOldForm() {
         DirectoryIdentity identity = PLAIN;
         for (int number = 2; number <= Format.LATEST; number++) {
             identity =
@@ -47,7 +47,7 @@ final class DirectoryIdentityTest {
     }
 
     @Test
-    void aSuffixOfThePreviousVersionGivesTheIndexesOfRevisionsAndOfVersions() {
+    void aSuffixOfAnOldDirectoryGivesTheIndexesOfRevisionsAndOfVersions() {
         String stored =
                 "a (needs a release that reads format 6, since entry 54; format 5 since entry 45; format 4 since entry 38; format 3 since entry 29; format 2 since entry 18)";
 

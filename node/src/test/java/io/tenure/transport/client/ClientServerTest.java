@@ -131,7 +131,7 @@ class ClientServerTest {
             assertThat(client.hello(RawConnection.clientHello()
                                     .setTakesKeepalives(true)
                                     .build())
-                            .getSendsKeepalives())
+                            .getAccepted())
                     .isTrue();
             client.bytes(start);
             assertThat(receive(client)).isEqualTo(ClientReply.getDefaultInstance());

@@ -11,7 +11,7 @@ import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
-import io.tenure.protocol.proto.Publication;
+import io.tenure.protocol.proto.PubSubNote;
 import io.tenure.raft.Message;
 import io.tenure.transport.Await;
 import io.tenure.transport.LoggedLines;
@@ -98,7 +98,7 @@ final class ControlConnectionTest {
         List<Integer> progressing = new CopyOnWriteArrayList<>();
         node.links.publications().deliverTo(new PeerPublications.Listener() {
             @Override
-            public void onPublication(Publication publication) {}
+            public void onNote(int peer, PubSubNote note) {}
 
             @Override
             public void onProgress(int peer) {

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links between two nodes over real sockets. */
@@ -336,21 +337,28 @@ class PeerLinksTest {
         }
     }
 
-    @Test
-    void aPeerThatIsOlderThanThePreviousVersionGetsNoConnection() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"5, true", "6, false"})
+    void aPeerThatIsOlderThanThePreviousVersionGetsNoConnection(int formatRead, boolean deletesInParts)
+            throws Exception {
         try (ServerSocket old = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 PeerNode one = node(1, peers(2, new HostPort("127.0.0.1", old.getLocalPort())), PeerNode.ANY_PORT)) {
             one.links.open();
             try (Socket accepted = old.accept()) {
                 accepted.setSoTimeout(Await.TIMEOUT_MILLIS);
-                answer(accepted, welcomeOfTwo().setFormatRead(5).build());
+                answer(
+                        accepted,
+                        welcomeOfTwo()
+                                .setFormatRead(formatRead)
+                                .setDeletesInParts(deletesInParts)
+                                .build());
                 Await.until(
                         "a result",
                         () -> one.links.isUp(2) || !one.links.refusal().isEmpty());
 
                 assertThat(one.links.refusal())
                         .endsWith(
-                                "node 2 runs a version that is too old for node 1; upgrade it to version 0.10.0 first");
+                                "node 2 runs a version that is too old for node 1; upgrade it to version 0.11.0 first");
                 assertThat(accepted.getInputStream().read()).as("closed").isEqualTo(-1);
             }
         }
@@ -386,6 +394,7 @@ class PeerLinksTest {
         return HelloReply.newBuilder()
                 .setAccepted(true)
                 .setFormatRead(Format.LATEST)
+                .setDeletesInParts(true)
                 .addAllMembers(List.of(0, 1, 2))
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setClusterId("test")

@@ -7,7 +7,6 @@ import io.tenure.cluster.PeerInbox;
 import io.tenure.fuzz.Choices;
 import io.tenure.fuzz.CoreUnderFuzz;
 import io.tenure.fuzz.FramedBytes;
-import io.tenure.fuzz.PeerFrames;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
@@ -15,7 +14,6 @@ import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.PeerFrame;
-import io.tenure.protocol.proto.Publication;
 import io.tenure.raft.PeerMessage;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.Network;
@@ -102,15 +100,7 @@ public final class PeerPortTarget {
         FramedBytes<PeerFrame> frames = new FramedBytes<>(sent, PeerFrame.parser(), Limits.PEER_FRAME_BYTES_MAX);
         PeerCodec codec = new PeerCodec(CoreUnderFuzz.SELF);
         CompressedFrames blocks = new CompressedFrames(Limits.PEER_FRAME_BYTES_MAX);
-        boolean isWithinMessage = false;
         for (PeerFrame frame : frames.messages()) {
-            isWithinMessage &= !frame.getPublications().getLost();
-            for (Publication part : frame.getPublications().getPartsList()) {
-                if (!isWithinMessage && PeerFrames.hasLongChannel(part)) {
-                    return true;
-                }
-                isWithinMessage = part.getContinued();
-            }
             try {
                 PeerFrame whole = blocks.next(frame);
                 if (whole != null && !whole.hasPublications()) {

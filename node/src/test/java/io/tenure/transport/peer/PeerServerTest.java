@@ -137,7 +137,7 @@ class PeerServerTest {
                 refusal(h -> h.clearClusterId(), "this node belongs to cluster \"test\", not to \"\""),
                 refusal(
                         h -> h.setFormatRead(5),
-                        "node 2 runs a version that is too old for node 1; upgrade it to version 0.10.0 first"),
+                        "node 2 runs a version that is too old for node 1; upgrade it to version 0.11.0 first"),
                 refusal(h -> h.setNodeId(1), "node id 1 is this node's own; each node needs a different nodeId"),
                 refusal(h -> h.setNodeId(9), "node 9 is not a member; members are [0, 1, 2]"),
                 refusal(
@@ -164,14 +164,13 @@ class PeerServerTest {
     }
 
     @Test
-    void thePreviousVersionIsAcceptedWhateverItsSettingsAllowAndGetsWhatItReads() throws Exception {
+    void thePreviousVersionGetsWhatItReads() throws Exception {
         try (RawConnection connection = new RawConnection(node.server.address())) {
-            HelloReply reply = connection.hello(helloOfTwo().setFormatAllowed(1).build());
+            HelloReply reply = connection.hello(helloOfTwo().build());
 
             assertThat(reply.getAccepted()).isTrue();
             assertThat(reply.getFormatRead()).isEqualTo(6);
-            assertThat(reply.getFormatAllowed()).isEqualTo(6);
-            assertThat(reply.getOrdersMessages()).isTrue();
+            assertThat(reply.getDeletesInParts()).isTrue();
             assertThat(PeerFrame.getDescriptor().getOneofs().get(0).getFields())
                     .allMatch(message -> (reply.getPeerMessages() >>> message.getNumber() & 1) == 1);
         }

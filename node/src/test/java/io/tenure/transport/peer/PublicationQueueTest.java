@@ -28,7 +28,7 @@ final class PublicationQueueTest {
     @Test
     void aHeartbeatDoesNotDropALongMessage() {
         PublicationQueue small = new PublicationQueue(new ClientMemory(1 << 20, () -> 1), 100);
-        Publication.Builder note = Publication.newBuilder().setIsNote(true);
+        Publication.Builder note = Publication.newBuilder();
         small.add(note.setMessage(ByteString.copyFrom(new byte[1000])).build());
         small.add(note.clearMessage().build());
         assertThat(small.poll().getPartsList()).hasSize(2);

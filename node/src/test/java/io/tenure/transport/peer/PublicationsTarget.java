@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.tenure.fuzz.Choices;
 import io.tenure.fuzz.PeerFrames;
 import io.tenure.fuzz.Spoiler;
-import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transport;
+import io.tenure.protocol.proto.ChannelMessage;
+import io.tenure.protocol.proto.OrderedMessages;
+import io.tenure.protocol.proto.PubSubNote;
 import io.tenure.protocol.proto.Publication;
 import io.tenure.protocol.proto.Publications;
 import io.tenure.transport.ClientMemory;
@@ -29,7 +31,7 @@ public final class PublicationsTarget implements PeerPublications.Listener {
     private final PeerPublications.Receiver receiver;
 
     /** What was published and has not arrived; null if the frames are arbitrary. */
-    private final ArrayDeque<Publication> due;
+    private final ArrayDeque<PubSubNote> due;
 
     private boolean isLossReported;
 
@@ -82,12 +84,15 @@ public final class PublicationsTarget implements PeerPublications.Listener {
     }
 
     private void publish(PublicationQueue queue, int number) {
-        due.add(Publication.newBuilder()
-                .setChannel(ByteString.copyFromUtf8("channel" + number))
-                .setMessage(TEXT.substring(0, MESSAGE_BYTES[choices.below(MESSAGE_BYTES.length)]))
-                .setUsersVersion(number)
+        ChannelMessage.Builder message = ChannelMessage.newBuilder()
+                .setMessage(TEXT.substring(0, MESSAGE_BYTES[choices.below(MESSAGE_BYTES.length)]));
+        due.add(PubSubNote.newBuilder()
+                .setQuestion(number)
+                .setOrdered(OrderedMessages.newBuilder().addMessages(message))
                 .build());
-        queue.add(due.getLast());
+        queue.add(Publication.newBuilder()
+                .setMessage(due.getLast().toByteString())
+                .build());
     }
 
     /** Returns whether there was a frame. */
@@ -109,15 +114,12 @@ public final class PublicationsTarget implements PeerPublications.Listener {
     }
 
     @Override
-    public void onPublication(Publication publication) {
-        require(
-                !publication.getContinued() && publication.getChannel().size() <= Limits.KEY_BYTES_MAX,
-                "a part of a message, or a channel that is too long, was delivered");
+    public void onNote(int peer, PubSubNote note) {
         if (due != null) {
-            while (isLossReported && !due.isEmpty() && !due.element().equals(publication)) {
+            while (isLossReported && !due.isEmpty() && !due.element().equals(note)) {
                 due.remove();
             }
-            require(publication.equals(due.poll()), "a message is changed, or missing without a reported loss");
+            require(note.equals(due.poll()), "a message is changed, or missing without a reported loss");
         }
         isLossReported = false;
     }

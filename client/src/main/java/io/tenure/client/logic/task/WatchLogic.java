@@ -153,7 +153,7 @@ public final class WatchLogic {
         List<KeyState> differences = new ArrayList<>();
         for (KeyState key : found) {
             Long reportedRevision = gone.remove(key.getKey());
-            // Keys may have no revisions to compare while version 0.10.0 leads.
+            // Keys may have no revisions to compare until old data is converted.
             if (reportedRevision == null
                     || reportedRevision == 0
                     || reportedRevision != key.getVersion().getRevision()) {

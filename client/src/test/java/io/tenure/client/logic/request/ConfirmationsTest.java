@@ -16,11 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A provisional response completes a write only together with a follower's confirmation. The leader's term is 3. */
 final class ConfirmationsTest {
-    private static final HelloReply CAPABLE = HelloReply.newBuilder()
-            .setBatchWritesMax(64)
-            .setAwaitsApplied(true)
-            .setEarlyCommit(true)
-            .build();
+    private static final HelloReply CAPABLE =
+            HelloReply.newBuilder().setBatchWritesMax(64).setEarlyCommit(true).build();
 
     private final LogicScript script = new LogicScript(1);
     private int leader;

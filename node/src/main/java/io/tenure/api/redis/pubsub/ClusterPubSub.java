@@ -13,7 +13,6 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.OrderedMessages;
 import io.tenure.protocol.proto.PubSubAnswer;
 import io.tenure.protocol.proto.PubSubNote;
-import io.tenure.protocol.proto.Publication;
 import io.tenure.protocol.proto.SubscriptionQuery;
 import io.tenure.stage.SharedBudget;
 import io.tenure.stage.Stage;
@@ -146,12 +145,6 @@ public final class ClusterPubSub implements Stage, PublishHost, OtherNodes, Peer
     @Override
     public void onProgress(int peer) {
         gaps.onProgress(peer);
-    }
-
-    /** Only version 0.10.0 bypasses the leader, and only to report a write whose messages may never follow. */
-    @Override
-    public void onPublication(Publication publication) {
-        broker.onLoss("a node does not know whether a write with messages has taken effect");
     }
 
     @Override

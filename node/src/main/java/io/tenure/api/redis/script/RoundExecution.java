@@ -103,7 +103,6 @@ final class RoundExecution {
 
     private void add(Draft draft) {
         drafts.add(draft);
-        keys.onShared();
         messageBytes += draft.messageBytes();
         replyBytes += draft.reply().getSerializedSize();
     }

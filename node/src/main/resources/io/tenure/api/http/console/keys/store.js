@@ -47,7 +47,7 @@ const PREVIEWS_MILLIS_MAX = 1000;
 /** A history that has followed more changes starts again with the newest ones. */
 const FOLLOWED_CHANGES_MAX = 500;
 
-/** All keys can have this revision while version 0.10.0 leads, so it says nothing about changes. */
+/** All keys can have this revision until old data is converted, so it says nothing about changes. */
 export const NO_REVISION = -1;
 
 /** @param {Version | undefined} known @param {number} revision */
