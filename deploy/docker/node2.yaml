@@ -8,7 +8,6 @@ members:
 # Listen on all interfaces of the container. Peers and clients connect to the host names above.
 bindAddress: 0.0.0.0
 dataDir: /var/lib/tenure
-profile: lan
 redis: {port: 7260, bindAddress: 0.0.0.0}
 # The health check needs no certificate. Prometheus uses the one of monitor.
 http: {port: 7280, bindAddress: 0.0.0.0}

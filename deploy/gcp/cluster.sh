@@ -65,14 +65,14 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --state DIR          the directory for the inventory, the ssh configuration and key, and the certificates (default: ./tenure-gcp)
   --user NAME          the ssh user to create on the machines (default: tenure-admin)
   --base-port P        node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
-  --profile NAME       the timing profile: lan, geo or assignment (default: geo)
+  --profile NAME       the timing profile: auto, lan, geo or assignment (default: auto, with which the cluster chooses)
   --redis              for make and deploy: open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
   --etcd               for make and deploy: open port P+290+N for etcd's clients
                        These ports stay open until you deploy with --no-redis, --no-http or --no-etcd. With --insecure,
                        they have no passwords.
   --early-commit, --no-early-commit
-                       let followers confirm writes to nearby clients (default: on for a new cluster across regions)
+                       always or never let followers confirm writes to nearby clients (default: the cluster chooses)
                        Later deployments remember the choice.
   --quorum-reads, --no-quorum-reads
                        for make and deploy: have a majority confirm reads, and let Google live-migrate new machines
@@ -441,7 +441,7 @@ over_ssh() { # COMMAND [ARGUMENT...]
   # the next stage.
   if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
   if was_given --insecure || [[ "$1" = deploy && "$insecure" = yes && ! -d "$certs" ]]; then arguments+=(--insecure); fi
-  if [[ "$yes" = yes && ("$1" = deploy || "$1" = recover || -n "$node_jar") ]]; then arguments+=(--yes); fi
+  if [[ "$yes" = yes && ("$1" = deploy || "$1" = recover) ]]; then arguments+=(--yes); fi
   [ -z "$node_jar" ] || arguments+=(--node-jar "$node_jar")
   ! was_given --keep || arguments+=(--keep "$keep")
   ! was_given --wait || arguments+=(--wait "$wait_seconds")
@@ -458,7 +458,6 @@ over_ssh() { # COMMAND [ARGUMENT...]
     set_up_ssh "$state/inventory" ""
     ready "${adding:-${ids[*]}}"
   fi
-  [ "$1" != deploy ] || announce_layout
   if [[ "$1" = deploy && "$dry_run" = no ]]; then
     consent_file="$(mktemp)"
     trap 'finish_deployment $?' EXIT

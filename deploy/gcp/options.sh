@@ -11,7 +11,6 @@ disk_size=20
 state=""
 user=tenure-admin
 base_port=7000
-profile=geo
 settings=""
 jvm=""
 wait_seconds=600
@@ -51,10 +50,11 @@ add_without() { without+=(--without "$1"); }
 
 read_options() { # ARGUMENT...
   read_arguments "--name --project --regions --zones --machine-type --disk-type --disk-size --state --user --base-port --profile
-    --settings --jvm --wait=wait_seconds --without --data-format --read-lease-prefix --restore --cluster-id
+    --settings --jvm --wait=wait_seconds --without --read-lease-prefix --restore --cluster-id
     --network --subnets=subnet_names --image --image-family --image-project --node-jar --keep" \
     "--early-commit --no-early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --adopt --redis --http
     --etcd --no-redis --no-http --no-etcd --secure --insecure --yes --dry-run --" "$@"
+  read_early_commit
   [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
 
@@ -76,8 +76,7 @@ check_options() {
   number --base-port "$base_port" 1024 55000
   number --wait "$wait_seconds" 1 7200
   matches "$user" '[a-z_][a-z0-9_-]{0,31}' || fail "'$user' is not a valid user name"
-  case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
-  check_data_format
+  check_profile
   matches "$cluster_id" '[A-Za-z0-9._-]*' || fail "--cluster-id may contain only letters, digits, dots, dashes and underscores"
   local resource='[a-z]([a-z0-9-]{0,61}[a-z0-9])?'
   matches "$network" "($resource)?" || fail "--network must be the name of a network in the project, not '$network'"
@@ -177,7 +176,6 @@ begin_state() {
   [[ "$adopt" = no && ! -f "$state/inventory" ]] || return 0
   deployed=no
   blank_ids="${id_list[*]}"
-  was_given --early-commit || early_commit=default
 }
 
 remember_only() { # KEY...
@@ -215,7 +213,7 @@ recall() { # FILE: an option of the command line must not contradict it
       "Use that script to take a backup and to delete the cluster, and then restore the backup into a new one."
   fi
   while read -r key value; do
-    case "$key:$value" in data_format:* | deleting:* | unmarked:no) continue ;; esac # version 0.10.0 saved these too
+    case "$key:$value" in data_format:* | deleting:* | unmarked:no) continue ;; esac # older versions saved these too
     case " $remembered " in *" $key "*) ;; *) fail "$1: '$key' is unknown" ;; esac
     option="--${key//_/-}"
     [ "$key" != subnet_names ] || option=--subnets
@@ -227,6 +225,8 @@ recall() { # FILE: an option of the command line must not contradict it
     if [ "$key" = zones ]; then file_zones="$value"; fi
     if ! was_given "$option" && [ "$key" != zones ]; then printf -v "$key" '%s' "$value"; fi
   done < "$1"
+  # Version 0.11.0 saved "default", and gave such a cluster the setting earlyCommit at its first deployment.
+  [ "$early_commit" != default ] || early_commit="$deployed"
   if was_given --regions || was_given --zones; then
     set_zones
     zones="$(IFS=, && printf '%s' "${zone_list[*]}")"

@@ -21,7 +21,7 @@ fullnameOverride: ""
 clusterId: ""
 
 # Further settings for every node, as in docs/configuration.md. A change restarts the pods one at a time. For example:
-#   settings: {profile: geo, earlyCommit: true, limits: {valueBytesMax: 2 MiB}}
+#   settings: {limits: {valueBytesMax: 2 MiB}}
 settings: {}
 
 # Serves etcd's clients on ports.etcd. The member list names the pods, unless you set settings.etcd.advertiseAddress,

@@ -160,21 +160,22 @@ update_members() { # WANTED
 
 # ---------------------------------------------------------------------------------------------- layout
 
-# The options --early-commit, --quorum-reads, --preallocate-log and --read-lease-prefix. The last is kept in the form
-# that kv takes.
-early_commit=no
+# The options --profile, --early-commit, --quorum-reads, --preallocate-log and --read-lease-prefix. The last is kept in
+# the form that kv takes.
+profile=auto
+early_commit=no # "no" leaves the choice to the cluster, and "off" stands for --no-early-commit
 quorum_reads=no
 preallocate_log=no
-data_format=6
 prefix_options=()
 
-check_data_format() {
-  [ "$data_format" = 6 ] || fail "delete --data-format $data_format, because every cluster now gets storage format 6"
+check_profile() {
+  case "$profile" in auto | lan | geo | assignment) ;; *) fail "--profile must be auto, lan, geo or assignment, not '$profile'" ;; esac
 }
+
+read_early_commit() { if was_given --early-commit && [ "$early_commit" = no ]; then early_commit=off; fi; }
 
 check_layout_options() {
   local option
-  check_data_format
   [ "${#prefix_options[@]}" -gt 0 ] || return 0
   case "$command" in upgrade | remove-node) fail "--read-lease-prefix is not an option of $command" ;; esac
   [ "$quorum_reads" = no ] || fail "--read-lease-prefix cannot be combined with --quorum-reads, because read leases depend on clocks"
@@ -186,7 +187,8 @@ check_layout_options() {
 }
 
 layout_settings() {
-  [ "$early_commit" = no ] || say "earlyCommit: true"
+  [ "$profile" = auto ] || say "profile: $profile"
+  case "$early_commit" in yes) say "earlyCommit: true" ;; off) say "earlyCommit: false" ;; esac
   [ "$quorum_reads" = no ] || say "quorumReads: true"
   [ "$preallocate_log" = no ] || say "preallocateLog: true"
 }

@@ -67,7 +67,7 @@ etcd:
 # >   etcdKey: etcd/server.key
 
 # Choose `lan` for one data center, or `geo` for round trips of up to 300 ms.
-profile: lan
+# profile: lan
 
 # These settings override the profile. With `geo`, they can turn fast failover off (docs/configuration.md#timing).
 # heartbeatMillis: 50

@@ -6,7 +6,6 @@ members:
   - {id: 1, peer: "127.0.0.1:7101", client: "127.0.0.1:7201"}
   - {id: 2, peer: "127.0.0.1:7102", client: "127.0.0.1:7202"}
 dataDir: assignment
-profile: lan
 redis: {port: 7262, clusterPort: 7272, optional: true}
 http: {port: 7282, optional: true}
 etcd: {port: 7292, optional: true}

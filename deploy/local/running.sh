@@ -31,7 +31,7 @@ read_running_options() {
   adopt --preallocate-log preallocate_log "$(has_line "$text" 'preallocateLog: true')"
   adopt --etcd etcd "$(has_line "$text" 'etcd:.*')"
   text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
-  [ -z "$text" ] || adopt --profile profile "$text"
+  adopt --profile profile "${text:-auto}"
 }
 
 # Two commands at once could each stop a node. An up.sh in the foreground also reads this file.

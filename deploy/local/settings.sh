@@ -24,7 +24,6 @@ clusterId: local
 members:
 $(member_lines "$(members_for "$1")")
 dataDir: "$quoted"
-profile: $profile
 redis: {port: $(redis_port "$1" "$base"), clusterPort: $(redis_cluster_port "$1" "$base"), optional: true}
 http: {port: $(http_port "$1" "$base"), optional: true}
 END

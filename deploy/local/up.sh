@@ -19,7 +19,7 @@ me="up.sh"
 
 usage() {
   cat << 'END'
-usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
+usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile NAME] [--secure] [--wait SECONDS] [--detach]
              [--no-etcd] [--early-commit] [--quorum-reads] [--preallocate-log] [--read-lease-prefix PREFIX]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. If some of its nodes are running, it starts the others in the background.
@@ -34,7 +34,7 @@ The commands change a running cluster, and are safe to repeat:
   --base-port P   node N uses port P+200+N for clients and P+100+N for peers (default: 7000); if they are free, it also
                   uses P+260+N for Redis, P+270+N for Redis Cluster, P+280+N for HTTP and P+290+N for etcd's clients.
                   With the default, the first node has etcd's usual port 2379 instead.
-  --profile NAME  the timing profile (default: lan)
+  --profile NAME  the timing profile: auto, lan, geo or assignment (default: auto)
   --secure        use TLS and authentication on all ports; creates certificates in DIR/certs, and DIR/env.sh, which you source to
                   connect as root. The directory stays secured from then on, even without this option.
   --no-etcd       leave the port for etcd's clients closed
@@ -59,7 +59,6 @@ END
 nodes=3
 data=assignment
 base=7000
-profile=lan
 wait_seconds=300
 secure=no
 etcd=yes
@@ -75,7 +74,7 @@ case "${1:-}" in
     ;;
 esac
 
-read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds --data-format --read-lease-prefix" \
+read_arguments "--nodes --data --base-port=base --profile --wait=wait_seconds --read-lease-prefix" \
   "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --secure --etcd --no-etcd --detach --yes" "$@"
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 for option in nodes base wait_seconds; do # leading zeros are allowed
@@ -84,7 +83,7 @@ done
 number --nodes "$nodes" 1 9
 number --base-port "$base" 1024 65000
 number --wait "$wait_seconds" 1 86400
-case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
+check_profile
 [ -n "$data" ] || fail "--data must name a directory"
 check_path --data "$data"
 if [ -e "$data" ] && [ ! -d "$data" ]; then fail "--data $data is a file, not a directory"; fi
@@ -182,7 +181,7 @@ cluster="$(addresses_of "${ids[*]}")"
 
 # The default cluster runs from the sample settings.
 conf_folder="$data"
-if [ "${ids[*]} $base $profile $data $secure$(layout_settings)" = "0 1 2 7000 lan assignment no" ] && ! was_given --etcd \
+if [ "${ids[*]} $base $data $secure$(layout_settings)" = "0 1 2 7000 assignment no" ] && ! was_given --etcd \
   && [[ "$command" = start || "$running_folder" = "$here" ]]; then
   conf_folder="$here"
 fi

@@ -60,12 +60,13 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --ssh-config FILE  the ssh configuration (default: the file ssh_config next to the inventory, if it exists)
   --base-port P      node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
   --cluster-id NAME  the name of the cluster (default: tenure)
-  --profile NAME     the timing profile: lan, geo or assignment (default: geo)
+  --profile NAME     the timing profile: auto, lan, geo or assignment (default: auto, with which the cluster chooses)
   --bind ADDRESS     the address to listen on, if it differs from the one in the inventory; 0.0.0.0 means all interfaces
   --redis            open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http             open port P+280+N for the HTTP API, metrics and health checks
   --etcd             open port P+290+N for etcd's clients
-  --early-commit     let followers confirm writes to nearby clients; see docs/regions.md
+  --early-commit, --no-early-commit
+                     always or never let followers confirm writes to nearby clients (default: the cluster chooses)
   --quorum-reads     have a majority confirm reads, for hosts that may be suspended or live-migrated; see
                      docs/guarantees.md#quorum-reads. Later deployments must repeat it, or give --no-quorum-reads.
   --preallocate-log  pad logs.txt for faster commits; see docs/production-checklist.md#preallocate-the-log
@@ -107,7 +108,6 @@ inventory=""
 ssh_config=""
 base_port=7000
 cluster_id=tenure
-profile=geo
 bind=""
 settings=""
 jvm=""
@@ -132,8 +132,10 @@ add_without() { # ID
   without="$without${without:+ }$1"
 }
 read_arguments "--inventory --ssh-config --base-port --cluster-id --profile --bind --settings --jvm --runner --dir --certs
-  --wait=wait_seconds --without --data-format --read-lease-prefix --restore --node-jar --keep" \
-  "--early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --yes --secure --insecure --redis --http --etcd --dry-run --" "$@"
+  --wait=wait_seconds --without --read-lease-prefix --restore --node-jar --keep" \
+  "--early-commit --no-early-commit --quorum-reads --no-quorum-reads --preallocate-log --no-preallocate-log --yes --secure --insecure
+  --redis --http --etcd --dry-run --" "$@"
+read_early_commit
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 [ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
@@ -150,7 +152,7 @@ elif [[ -n "$without" && "$command" != renew-certs && "$command" != recover ]]; 
   fail "--without is only for upgrade, renew-certs and recover"
 fi
 case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id may contain only letters, digits, dots, dashes and underscores, not '$cluster_id'" ;; esac
-case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
+check_profile
 case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind must be a host name or an IPv4 address, not '$bind'" ;; esac
 check_layout_options
 check_disaster_options
@@ -326,7 +328,7 @@ stage_files() {
 }
 
 settings_of() { # INDEX
-  node_settings "$1" "$cluster_id" "$profile" "$base_port" "$bind"
+  node_settings "$1" "$cluster_id" "$base_port" "$bind"
   listener_settings "$1" "$base_port" "$bind" "$redis" "$http" "$etcd"
   security_settings "${ids[$1]}"
   layout_settings
@@ -398,7 +400,6 @@ deploy() {
   report_consent
   warn_of_open_ports
   for id in $running; do send_jar "$(index_of "$id")" client/target/kv.jar kv.jar; done
-  [ -z "$node_jar" ] || find_format
   [ -n "$installed" ] || on_host 0 touch "$(founding_mark)"
   rolling_restart "$stopped" ""
   [ "$command" = upgrade ] || found_cluster
@@ -408,19 +409,6 @@ deploy() {
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
   grant_read_leases "$nodes"
   [ "$command" = upgrade ] || explain_security
-}
-
-# Sets $format to the highest storage format. A rollback may be the remedy for nodes that do not run, so --yes
-# allows it without their response.
-find_format() {
-  format=FORMAT
-  [ "$dry_run" = no ] || return 0
-  format="$(run_kv status -o json | grep -o '"format":[0-9][0-9]*' | cut -d: -f2 | sort -n | tail -n 1)" || true
-  if [ -z "$format" ]; then
-    [ "$yes" = yes ] || fail "no node has reported its storage format, so no node was changed. Start the nodes, or" \
-      "add --yes if $node_jar reads their format. If it does not, an upgrade without --node-jar restarts them."
-    format=6
-  fi
 }
 
 await_leader() {
@@ -440,7 +428,7 @@ restart_node() { # ID
   if [ "$command" = upgrade ]; then
     push "$i" "$staging" "$dir"
     if [ -n "$node_jar" ]; then
-      on_node_with_its_key "$i" rollback "$1" "$format"
+      on_node_with_its_key "$i" rollback "$1"
     else
       on_node_with_its_key "$i" upgrade "$1"
     fi

@@ -129,17 +129,16 @@ cluster_addresses() { # BASE_PORT [EXCEPT_IDS]: in the form that kv --cluster ac
 }
 
 # Prints the settings of one node, except for dataDir, which the host decides.
-node_settings() { # INDEX CLUSTER_ID PROFILE BASE_PORT BIND_ADDRESS
+node_settings() { # INDEX CLUSTER_ID BASE_PORT BIND_ADDRESS
   local i
   printf '# Written by deploy/ssh/cluster.sh, which overwrites it at each deployment.\n'
   printf 'nodeId: %s\nclusterId: %s\nmembers:\n' "${ids[$1]}" "$2"
   for ((i = 0; i < ${#ids[@]}; i++)); do
     printf '  - {id: %s, peer: "%s:%s", client: "%s:%s", region: "%s"%s}\n' "${ids[i]}" "${addresses[i]}" \
-      "$(peer_port "${ids[i]}" "$4")" "${addresses[i]}" "$(client_port "${ids[i]}" "$4")" "${regions[i]}" \
+      "$(peer_port "${ids[i]}" "$3")" "${addresses[i]}" "$(client_port "${ids[i]}" "$3")" "${regions[i]}" \
       "${priorities[i]:+, priority: ${priorities[i]}}"
   done
-  [ -z "$5" ] || printf 'bindAddress: %s\n' "$5"
-  printf 'profile: %s\n' "$3"
+  [ -z "$4" ] || printf 'bindAddress: %s\n' "$4"
 }
 
 # Prints the settings that open the Redis, HTTP and etcd ports of one node to other hosts.

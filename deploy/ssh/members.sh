@@ -45,8 +45,8 @@ $(grep -vxF -e "$theirs" <<< "$ours" | sed 's/^/  these options give: /')"
   done
 }
 
-# Version 0.10.0 did not write the line "security: none".
-without_members() { sed -e '/^  - {id: /d' -e '/^security: none$/d' -e '/^[[:space:]]*#/d' -e '/^[[:space:]]*$/d'; }
+# Other versions of this script write the lines in another order.
+without_members() { sed -e '/^  - {id: /d' -e '/^[[:space:]]*#/d' -e '/^[[:space:]]*$/d' | LC_ALL=C sort; }
 
 members_of_inventory() { # in the form that update_members takes
   local i

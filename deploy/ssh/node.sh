@@ -17,7 +17,7 @@ usage() {
   cat << 'END'
 usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and unit next to this script, and starts or restarts the node
        node.sh upgrade ID                     does the same with the runner that the node already has
-       node.sh rollback ID FORMAT             is like upgrade, but installs node.jar.older, which must read this storage format
+       node.sh rollback ID                    is like upgrade, but installs node.jar.older
        node.sh install ID auto|systemd|nohup  only installs them
        node.sh restore ID CHECKSUM            creates the data of an installed node from the backup on standard input
        node.sh survey ID                      prints the node's cluster, the term and index of its last entry, and any problem
@@ -192,7 +192,7 @@ install_node() { # ID RUNNER JAR
   finish_restore "$1"
   rm -f "$here/node$1.restored"
   if [ "$runner" = systemd ]; then tune_tcp "$1"; fi
-  if grep -qx 'profile: geo' "$here/node$1.yaml"; then warn_of_slow_tcp; fi
+  if has_long_links "$1"; then warn_of_slow_tcp; fi
 }
 
 deploy_node() { # ID RUNNER JAR
@@ -202,37 +202,22 @@ deploy_node() { # ID RUNNER JAR
   start_node "$1"
 }
 
-# Version 0.10.0 wrote a dataFormat into the settings, which only ever mattered for a cluster's first start. It
-# wrote no security setting for a cluster without TLS.
+# Older scripts wrote a dataFormat into the settings, which only ever mattered for a cluster's first start.
 upgrade_node() { # ID
   local file="$here/node$1.settings"
-  ! grep -aq '^formatMax:' "$file" || fail "node $1 has the setting formatMax, which no longer exists, so it was not changed." \
-    "Delete it from the file of --settings, and run deploy with your usual options."
-  LC_ALL=C sed -E "/^dataFormat: *[\"']?(4|5|auto)/d" "$file" > "$file.new"
-  grep -aq '^security:' "$file.new" || say "security: none" >> "$file.new"
+  LC_ALL=C sed '/^dataFormat:/d' "$file" > "$file.new"
   mv -f "$file.new" "$file"
   deploy_node "$1" "$(runner_of "$1")" "$here/node.jar.new"
 }
 
-accepts_setting() { # JAR LINE
-  printf '%s\n' "nodeId: 0" "clusterId: probe" "dataDir: \"$here/probe\"" "$2" \
-    'members: [{id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}]' | "$java" -jar "$1" --conf /dev/stdin --check > /dev/null 2>&1
-}
-
-roll_back() { # ID FORMAT
-  local jar="$here/node.jar.older" version directory access
+roll_back() { # ID
+  local jar="$here/node.jar.older" version
   find_java
   version="$("$java" -jar "$jar" --version)" \
     || fail "the jar of --node-jar does not run, so node $1 was not changed. Download or build it again"
-  # A version refuses a dataFormat that it cannot read. One that accepts 6 also reads all earlier formats.
-  accepts_setting "$jar" "dataFormat: $(($2 < 6 ? 6 : $2))" \
-    || fail "$version is too old for this cluster, which has storage format $2, so node $1 was not changed"
-  # Version 0.10.0, the last with the setting formatMax, refuses a data directory with this suffix of the cluster ID.
-  find_data "$here" "$1" "$(runner_of "$1")"
-  if $access grep -qsF 'from\sentry\s1)' "$directory"/metadata{,.copy}.txt && accepts_setting "$jar" "formatMax: 6"; then
-    fail "$version cannot read a cluster that a later version has created, so node $1 was not changed." \
-      "To return to it, take a backup, and restore that with its own script."
-  fi
+  case "$version" in
+    "tenure 0."[0-9].* | "tenure 0.10."*) fail "$version does not work with this version, so node $1 was not changed" ;;
+  esac
   check_settings "$1" "$jar" "$here/node$1.yaml" "$(runner_of "$1")" \
     || fail "$version refuses the settings, so node $1 was not changed. See docs/members.md#rollback"
   say "node $1: installing $version"
@@ -251,13 +236,20 @@ tune_tcp() { # ID
     warn "could not set up the kernel module tcp_bbr on $(hostname)"
   fi
   # Slow start after idle is a setting of the whole host. It matters only on long links, and BBR ignores it.
-  if ! grep -qx 'profile: geo' "$here/node$1.yaml" \
+  if ! has_long_links "$1" \
     || { allows_bbr && ! grep -Eq '^[^#]*congestionControl: *.?(system|cubic|reno)' "$here/node$1.yaml"; }; then
     as_root rm -f "$sysctl_file"
   elif ! write_system_file "$sysctl_file" 'net.ipv4.tcp_slow_start_after_idle = 0' \
     || ! say 0 | as_root tee "$prefix/proc/sys/net/ipv4/tcp_slow_start_after_idle" > /dev/null; then
     warn "could not turn off slow start after idle on $(hostname)"
   fi
+}
+
+# Unless a profile tells, members in several regions count as distant.
+has_long_links() { # ID
+  local file="$here/node$1.settings"
+  ! grep -aEq '^profile: *.?(lan|assignment)' "$file" || return 1
+  grep -aEq '^profile: *.?geo' "$file" || [ "$(grep -a '^  - {id: ' "$file" | grep -o 'region: "[^"]*"' | sort -u | wc -l)" -gt 1 ]
 }
 
 allows_bbr() { grep -qsw bbr "$prefix/proc/sys/net/ipv4/tcp_allowed_congestion_control"; }
@@ -589,14 +581,14 @@ case "${1:-}:$#" in
     find_kv "$2"
     "${kv[@]}" "${@:3}"
     ;;
-  deploy:3 | install:3 | restore:3 | upgrade:2 | rollback:3 | renew:2 | survey:2 | salvage:2 | retire:3 | schedule:4 | \
+  deploy:3 | install:3 | restore:3 | upgrade:2 | rollback:2 | renew:2 | survey:2 | salvage:2 | retire:3 | schedule:4 | \
     start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
     case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
     case "$1" in upgrade | rollback | restore | renew | salvage | retire | schedule | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
       deploy) deploy_node "$2" "${3:-$(runner_of "$2")}" "$here/node.jar.new" ;;
       upgrade) upgrade_node "$2" ;;
-      rollback) roll_back "$2" "$3" ;;
+      rollback) roll_back "$2" ;;
       install) install_node "$2" "$3" "$here/node.jar.new" ;;
       restore) restore_node "$2" "$3" ;;
       renew) renew_certificates "$2" ;;

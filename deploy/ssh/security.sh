@@ -179,7 +179,6 @@ prepare_certificates() { # IDS RUNNING_IDS
     return 0
   fi
   [ "$declines_tls" = no ] || fail "$settings has 'security: none', but this cluster is secured; delete that line"
-  [ -z "${node_jar:-}" ] || refuse_other_ca "$1" # the --yes of a rollback does not confirm a new CA
   if [ -n "$2" ]; then refuse_other_ca "$2"; else confirm_other_ca "$1"; fi
   for id in $1; do
     [ -f "$certs/${addresses[$(index_of "$id")]}.pem" ] || lacking="$lacking $id"

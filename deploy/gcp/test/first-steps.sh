@@ -15,7 +15,7 @@ bash -ec "$(grep -E '^  (\. |etcdctl )' said | sed 's/member list$/endpoint heal
 [ "$(grep -c '^https://127.0.0.1[0-2]:729[0-2] is healthy' healthy)" = 3 ]
 grep -q tcp:7290-7292 /mnt/cloud/things
 on 1 '! ls /var/lib/tenure && ! cat /etc/tenure/node1.tls/node.key'
-on 1 'grep -x "earlyCommit: true" /etc/tenure/node1.yaml'
+on 1 'grep -x "nodeId: 1" /etc/tenure/node1.yaml && ! grep -E "profile|earlyCommit|priority" /etc/tenure/node1.yaml'
 on 1 'sudo grep -x tcp_bbr /etc/modules-load.d/tenure.conf'
 if grep -qw bbr /proc/sys/net/ipv4/tcp_allowed_congestion_control; then slow_start=1; else slow_start=0; fi
 [ "$(cat /proc/sys/net/ipv4/tcp_slow_start_after_idle)" = "$slow_start" ]

@@ -33,8 +33,6 @@ gcp kv -- backup "my backup"
 on 1 'sudo find /var/lib/tenure ! -user tenure; sudo grep -rlI "PRIVATE KEY" /{etc,opt,var/lib}/tenure ~ /dev/shm'
 [ "$(cat said)" = $'Welcome\n/etc/tenure/node1.tls/node.key' ]
 gcp stop
-refused upgrade --node-jar node/target/node.jar
-said "no node has reported its storage format"
 disconnect
 echo yes | gcp delete
 [ ! -s /mnt/cloud/things ]

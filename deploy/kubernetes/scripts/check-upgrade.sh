@@ -11,12 +11,9 @@ refuse() {
 # All pods share one ConfigMap, so invalid settings would keep every node from restarting, not just the first one to be
 # upgraded.
 host="$NAME-0.$DOMAIN"
-accepts() { # LINE...: whether the new image accepts these settings
-  printf '%s\n' "$@" > /tmp/node.yaml
-  tenure join --check --conf /tmp/node.yaml --cluster "$host:$CLIENT_PORT" --peer "$host:$PEER_PORT" \
-    --client "$host:$CLIENT_PORT" > /dev/null
-}
-accepts "$NEW_SETTINGS" || refuse "A node would not start with these settings."
+printf '%s\n' "$NEW_SETTINGS" > /tmp/node.yaml
+tenure join --check --conf /tmp/node.yaml --cluster "$host:$CLIENT_PORT" --peer "$host:$PEER_PORT" \
+  --client "$host:$CLIENT_PORT" > /dev/null || refuse "A node would not start with these settings."
 
 if [ -z "${OLD_REPLICAS:-}" ]; then
   echo "no cluster is installed yet"
@@ -24,15 +21,6 @@ if [ -z "${OLD_REPLICAS:-}" ]; then
 fi
 if [ "$OLD_FIXED_VALUES" != "$NEW_FIXED_VALUES" ]; then
   refuse "These values cannot change in a rolling restart." "They are:      $OLD_FIXED_VALUES" "They would be: $NEW_FIXED_VALUES"
-fi
-
-# Nodes report their format even without a leader. A version refuses a dataFormat that it cannot read, and one that
-# accepts 6 also reads all earlier formats.
-format="$(kv status -o json --timeout 10s | grep -o '"format":[0-9]*' | cut -d: -f2 | sort -n | tail -n 1)" || true
-if [ -z "$format" ]; then
-  echo "warning: no node has reported its storage format, so it was not compared" >&2
-elif ! accepts "clusterId: check" "dataDir: /tmp/data" "security: none" "dataFormat: $((format < 6 ? 6 : format))" 2> /dev/null; then
-  refuse "The cluster has storage format $format, for which $(tenure --version) is too old."
 fi
 
 if ! members="$(kv members --timeout 10s)"; then

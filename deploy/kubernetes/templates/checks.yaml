@@ -25,11 +25,6 @@
 {{- if and .Values.readLeasePrefixes (or .Values.quorumReads .Values.settings.quorumReads) }}
   {{- fail "readLeasePrefixes cannot be combined with quorumReads, because read leases depend on clocks" }}
 {{- end }}
-{{- range $key, $value := pick .Values.settings "dataFormat" "formatMax" }}
-  {{- if and $value (ne (print $key "=" $value) "dataFormat=6") }}
-    {{- fail (printf "remove settings.%s, because every cluster now gets storage format 6. With --reuse-values, add --set settings.%s=null" $key $key) }}
-  {{- end }}
-{{- end }}
 {{- if and .Values.readLeasePrefixes .Values.settings.strictLease }}
   {{- fail "readLeasePrefixes cannot be combined with settings.strictLease" }}
 {{- end }}

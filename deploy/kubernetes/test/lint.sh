@@ -60,7 +60,6 @@ variant tls.mode=secrets,clusterId=new,restore.claim=b,restore.file=f,restore.wi
 
 variant 'tls.mode=none,settings.earlyCommit=true,readLeasePrefixes={config/,a b}' "Job Job" \
   "earlyCommit: true" '"--read-lease-prefix=config/"' '"--read-lease-prefix=a b"'
-variant 'tls.mode=none,settings.dataFormat=6,readLeasePrefixes={config/}' "Job Job" "dataFormat: 6"
 
 variant tls.mode=none,quorumReads=true,preallocateLog=true Job "    quorumReads: true" "    preallocateLog: true"
 for value in false null; do
@@ -81,9 +80,9 @@ variant "$announced=db.example.com:2379" "Job Job Role RoleBinding ServiceAccoun
 variant "$announced=10.0.0.1:2379,tls.mode=cert-manager,tls.issuerRef.name=ca" "Certificate Certificate Certificate Job" \
   '"localhost"]' 'ipAddresses: ["10.0.0.1"]'
 
-for values in networkPolicy=null settings.dataFormat=null,settings.formatMax=null; do
+for values in networkPolicy=null settings.dataFormat=null; do
   variant "tls.mode=none,$values" Job
-  ! grep -qE '^ +(dataFormat|formatMax):' "$work/rendered" || fail "$values renders a storage format"
+  ! grep -qE '^ +(dataFormat|profile|earlyCommit|priority):' "$work/rendered" || fail "$values renders a setting that nobody has asked for"
 done
 
 # A hook would wait for the pods, which wait for kv init.
@@ -96,9 +95,6 @@ refused preallocateLog=true,settings.preallocateLog=false "remove settings.preal
 refused quorumReads=yes quorumReads
 refused quorumReads=true,settings.quorumReads=false "remove settings.quorumReads"
 refused 'quorumReads=true,readLeasePrefixes={config/}' "cannot be combined with quorumReads"
-refused settings.dataFormat=5 "add --set settings.dataFormat=null"
-refused settings.dataFormat=auto "remove settings.dataFormat"
-refused settings.formatMax=6 "remove settings.formatMax"
 refused replicas=0 replicas
 refused replica=5 replica
 refused tls.mode=off mode
@@ -139,27 +135,13 @@ promtool test rules "$work/backup-alerts.yaml" > "$work/checked" 2>&1 || fail "t
 check_upgrade() { # VALUES
   local settings
   settings="$(render --set "$1" --show-only templates/upgrade-check-job.yaml | sed -n 's/.*NEW_SETTINGS, value: "\(.*\)"}$/\1/p')"
-  PATH="$work/bin:$chart/../bin:$PATH" NAME=db DOMAIN=pods PEER_PORT=7100 CLIENT_PORT=7200 NEW_SETTINGS="$(printf '%b' "${settings//\/tmp/$work}")" \
+  PATH="$chart/../bin:$PATH" NAME=db DOMAIN=pods PEER_PORT=7100 CLIENT_PORT=7200 NEW_SETTINGS="$(printf '%b' "${settings//\/tmp/$work}")" \
     bash <(sed "s|/tmp/|$work/|" "$chart/scripts/check-upgrade.sh") > "$work/checked" 2>&1
 }
 
 check_upgrade settings.profile=geo,quorumReads=true,etcd.enabled=true,settings.etcd.advertiseAddress=db:2379 || fail "the check before an upgrade refuses valid settings: $(cat "$work/checked")"
 if check_upgrade settings.profle=geo; then fail "the check before an upgrade accepts an unknown setting"; fi
 grep -qF profle "$work/checked" || fail "the check before an upgrade does not name the unknown setting: $(cat "$work/checked")"
-
-check_format() { # FORMAT: of a cluster without a leader
-  mkdir -p "$work/bin"
-  printf '#!/bin/sh\necho %q\nexit 2\n' "{\"format\":1},{\"format\":$1}" > "$work/bin/kv"
-  chmod +x "$work/bin/kv"
-  OLD_REPLICAS=3 NEW_REPLICAS=3 OLD_FIXED_VALUES=a NEW_FIXED_VALUES=a check_upgrade replicas=3
-}
-
-for format in 4 6; do
-  check_format "$format" || fail "the check before a rollback refuses the readable format $format: $(cat "$work/checked")"
-done
-if check_format 99 || ! grep -qF "format 99, for which tenure" "$work/checked"; then
-  fail "the check before a rollback does not compare formats: $(cat "$work/checked")"
-fi
 
 render --set tls.mode=none,settings.limits.valueBytesMax=2000000 --show-only templates/settings.yaml \
   | sed -n '/node.yaml: |/,$ s/^    //p' | sed "s|/var/lib/tenure|$work/data|" > "$work/node.yaml"

@@ -200,8 +200,8 @@ final class RaftAgentTest {
         };
         PendingRequests pending =
                 new PendingRequests(agent.raft(), state(agent.raft()).issuer(), response -> {});
-        ClientRequests requests = new ClientRequests(
-                state(agent.raft()), 1024, 0, pending, new RenewalCounts(), clock::get, peer -> false, step);
+        ClientRequests requests =
+                new ClientRequests(state(agent.raft()), 1024, 0, pending, new RenewalCounts(), clock::get, step);
         Runnable turn = () -> {
             requests.take(clock.addAndGet(10_000_000), clients, 1);
             agent.raft().finishTurn();

@@ -131,15 +131,12 @@ final class ClusterChangesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--data-format 5, delete --data-format 5",
-        "--data-format auto, delete --data-format auto",
         "--quorum-reads --read-lease-prefix a, cannot be combined with --quorum-reads",
-        "--data-format 6 --read-lease-prefix \"\", 1 to 64 bytes"
+        "--read-lease-prefix \"\", 1 to 64 bytes"
     })
-    void invalidDataFormatAndReadLeaseOptionsAreRefusedBeforeDeploying(String options, String message)
-            throws Exception {
-        Shell checked = run("command=deploy; read_arguments '--data-format --read-lease-prefix' --quorum-reads "
-                + options + "; check_layout_options");
+    void invalidReadLeaseOptionsAreRefusedBeforeDeploying(String options, String message) throws Exception {
+        Shell checked = run("command=deploy; read_arguments --read-lease-prefix --quorum-reads " + options
+                + "; check_layout_options");
 
         assertThat(checked.exitCode()).isEqualTo(1);
         assertThat(checked.output()).contains(message);

@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Execution(ExecutionMode.CONCURRENT)
 final class GcpRecoveryTest {
     private static final String MAKE = "gcp make --regions us-east1";
+    private static final String SAVED_BY_PREVIOUS_VERSION =
+            "edit 's/^profile .*/profile geo/; s/^early_commit .*/early_commit default/' tenure-gcp/cluster; ";
     private static final String FUNCTIONS = """
             set -e; mkdir -p now; cd now; export GCLOUD_STANDIN="$PWD"; echo p-12345 > project; : >> things
             gcp() { ../deploy/gcp/cluster.sh "$@"; }
@@ -175,35 +177,30 @@ final class GcpRecoveryTest {
     }
 
     @Test
-    void earlyCommitIsTheDefaultOnlyForANewClusterAndTheChoiceIsSaved() throws Exception {
+    void theTimingAndEarlyCommitAreLeftToTheClusterUnlessAChoiceIsSaved() throws Exception {
         good(MAKE + ",us-west1; cp tenure-gcp/cluster new");
         Map<String, String> layouts = Map.of(
                 "gcp deploy",
-                " --early-commit",
+                "auto",
+                "gcp deploy --early-commit",
+                "auto --early-commit",
                 "gcp deploy --no-early-commit",
-                "",
-                "gcp deploy --profile assignment",
-                "",
-                "echo 'strictLease: true' > s; gcp deploy --settings s",
-                "",
-                "echo 'earlyCommit: false' > s; gcp deploy --settings s",
-                "",
-                "edit s/us-west1-b/us-east1-c/ tenure-gcp/cluster; gcp deploy",
-                "",
-                "gcp deploy > /dev/null; echo tenure-backup 1 old > b; gcp deploy --restore b",
-                " --early-commit");
+                "auto --no-early-commit",
+                SAVED_BY_PREVIOUS_VERSION + "gcp deploy",
+                "geo",
+                "gcp deploy > /dev/null; " + SAVED_BY_PREVIOUS_VERSION + "gcp deploy",
+                "geo --early-commit");
         for (Map.Entry<String, String> layout : layouts.entrySet()) {
             assertThat(good("cp new tenure-gcp/cluster; " + layout.getKey() + " > /dev/null; gcp deploy"))
                     .as(layout.getKey())
-                    .contains("--profile geo" + layout.getValue() + " --certs");
+                    .contains("--profile " + layout.getValue() + " --certs");
         }
     }
 
     @Test
-    void theStateDirectoryOfThePreviousVersionIsReadUnlessItsResourcesLackTheMark() throws Exception {
+    void anOldStateDirectoryIsReadUnlessItsResourcesLackTheMark() throws Exception {
         good(MAKE + "; printf 'unmarked no\\ndeleting no\\ndata_format 5\\n' >> tenure-gcp/cluster");
         assertThat(good("gcp deploy")).doesNotContain("format");
-        assertThat(refused("gcp deploy --data-format 5")).contains("delete --data-format 5");
 
         assertThat(refused("edit 's/^unmarked no/unmarked yes/' tenure-gcp/cluster; gcp delete --yes"))
                 .contains("the script of version 0.10.0");
@@ -279,7 +276,7 @@ final class GcpRecoveryTest {
                         "preallocate_log no",
                         "early_commit no",
                         "quorum_reads no",
-                        "profile geo");
+                        "profile auto");
     }
 
     @Test

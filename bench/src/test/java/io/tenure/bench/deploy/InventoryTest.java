@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class InventoryTest {
     private static final String UTF8_LOCALE = OS.MAC.isCurrentOs() ? "en_US.UTF-8" : "C.UTF-8";
     private static final String WRITE_SETTINGS =
-            "me=test; . \"$repo\"/deploy/ssh/common.sh; read_inventory inventory; node_settings 1 c geo 7000 ''";
+            "me=test; . \"$repo\"/deploy/ssh/common.sh; read_inventory inventory; node_settings 1 c 7000 ''";
 
     @TempDir
     Path scratch;

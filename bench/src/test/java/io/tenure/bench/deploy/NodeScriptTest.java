@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.transport.FreePorts;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,9 +77,21 @@ final class NodeScriptTest {
         assertThat(host.root().resolve("opt/tenure")).doesNotExist();
     }
 
-    @Test
-    void tcpTuningIsPersistedAndAFailureOnlyWarns() throws Exception {
-        Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\nprofile: geo\n");
+    private void writeSettings(String profile, String secondRegion) throws IOException {
+        Files.writeString(folder.resolve("node0.settings"), """
+                nodeId: 0
+                clusterId: test
+                members:
+                  - {id: 0, region: "us"}
+                  - {id: 1, region: "%s"}
+                %s
+                """.formatted(secondRegion, profile));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"profile: geo, us", "'', eu"})
+    void tcpTuningIsPersistedAndAFailureOnlyWarns(String profile, String secondRegion) throws Exception {
+        writeSettings(profile, secondRegion);
         java("usr/lib/jvm/java-25/bin");
         host.provide("systemctl", "[ \"$1\" = daemon-reload ]");
         host.provide("modprobe", "exit 1");
@@ -102,9 +115,10 @@ final class NodeScriptTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"lan, cubic", "geo, cubic bbr"})
-    void slowStartIsLeftAloneWhereItDoesNotMatter(String profile, String allowed) throws Exception {
-        Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\nprofile: " + profile + "\n");
+    @CsvSource({"profile: lan, eu, cubic", "'', us, cubic", "profile: geo, eu, cubic bbr"})
+    void slowStartIsLeftAloneWhereItDoesNotMatter(String profile, String secondRegion, String allowed)
+            throws Exception {
+        writeSettings(profile, secondRegion);
         java("usr/lib/jvm/java-25/bin");
         host.provide("systemctl", "[ \"$1\" = daemon-reload ]");
         host.provide("modprobe", "true");
@@ -144,53 +158,41 @@ final class NodeScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "corrupt, 6, ', since entry 9', profile: lan, current, does not run",
-        "older, 7, ', since entry 9', profile: lan, current, storage format 7",
-        "older, 6, ', since entry 9', ioThreads: 2, current, refuses the settings",
-        "older, 6, ', since entry 9', profile: lan, older, exited during startup",
-        "older, 3, ', since entry 9', profile: lan, older, exited during startup",
-        "older, 6, ' from entry 1', profile: lan, current, that a later version has created",
-        "older without formatMax, 6, ' from entry 1', profile: lan, older without formatMax, exited during startup"
+        "corrupt, profile: lan, current, does not run",
+        "tenure 0.10.0, profile: lan, current, does not work with this version",
+        "tenure 0.11.0, profile: auto, current, refuses the settings",
+        "tenure 0.11.0, profile: lan, tenure 0.11.0, exited during startup"
     })
-    void aRollbackInstallsTheOlderJarOnlyIfItAcceptsTheDataAndTheSettings(
-            String jar, int format, String origin, String setting, String installed, String message) throws Exception {
+    void aRollbackInstallsOnlyThePreviousVersionAndOnlyIfItAcceptsTheSettings(
+            String jar, String setting, String installed, String message) throws Exception {
         host.provide("java", """
                 case "$*" in
-                  *older*verify*) exit 2 ;;
-                  *older*--version) exec grep older "$2" ;;
-                  *older*--check) line="$(grep -e 'dataFormat: [^6]' -e ioThreads -e "$(grep -o formatMax "$2" || echo none)" "$4")" || exit 0
-                    echo "refused $line" >&2; exit 1 ;;
+                  *older*--version) exec grep tenure "$2" ;;
+                  *older*--check) exec sh -c '! grep "profile: auto" "$0"' "$4" ;;
                 esac
                 """ + JAVA);
-        Files.writeString(
-                Files.createDirectories(folder.resolve("data/logs_node_0")).resolve("metadata.txt"),
-                "cluster " + ("a (needs a release that reads format " + format + origin + ")").replace(" ", "\\s"));
         Shell rollback = Shell.bash(
                 scratch, Map.of("JAVA_HOME", scratch.resolve("host").toString()), """
-                cd host/home/tenure; touch data/logs_node_0/records
-                echo nohup > node0.runner; echo current > node.jar; echo %s > node.jar.older
-                echo '%s' | tee node0.yaml >> node0.settings; bash node.sh rollback 0 %d
-                """.formatted(jar, setting, format));
+                cd host/home/tenure; echo nohup > node0.runner; echo current > node.jar; echo %s > node.jar.older
+                echo '%s' | tee node0.yaml >> node0.settings; bash node.sh rollback 0
+                """.formatted(jar, setting));
         assertThat(rollback.output()).contains(message);
         assertThat(folder.resolve("node.jar")).hasContent(installed);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "dataFormat: 5, false, exited during startup",
-        "formatMax: 5, true, Delete it from the file of --settings"
-    })
-    void anUpgradeDropsAnOldDataFormatButStopsAtAFormatMax(String setting, boolean stays, String message)
-            throws Exception {
+    @Test
+    void anUpgradeKeepsTheProfileAndDropsAnOldDataFormat() throws Exception {
         host.provide("java", JAVA);
         Shell upgrade =
                 Shell.bash(scratch, Map.of("JAVA_HOME", scratch.resolve("host").toString()), """
                 cd host/home/tenure; echo nohup > node0.runner
-                echo '%s' | tee node0.yaml >> node0.settings; bash node.sh upgrade 0
-                """.formatted(setting));
-        assertThat(upgrade.output()).contains(message);
-        assertThat(Files.readAllLines(folder.resolve("node0.yaml")).contains(setting))
-                .isEqualTo(stays);
+                { echo 'profile: geo'; echo 'dataFormat: 6'; } | tee node0.yaml >> node0.settings; bash node.sh upgrade 0
+                """);
+        assertThat(upgrade.output()).contains("exited during startup");
+        assertThat(folder.resolve("node0.yaml"))
+                .content()
+                .contains("profile: geo")
+                .doesNotContain("dataFormat");
     }
 
     @Test

@@ -115,8 +115,7 @@ final class SshClusterIT {
         hosts.good("echo '3 region-2 127.0.0.1 third' >> inventory", Map.of());
         Shell forgetful = hosts.run(command("add-node 3 --redis --http" + NODE), Map.of());
         assertThat(forgetful.exitCode()).isEqualTo(1);
-        assertThat(forgetful.output())
-                .contains("node 0 has: profile: lan", "node 0 has: etcd: {port: ", "these options give: profile: geo");
+        assertThat(forgetful.output()).contains("node 0 has: profile: lan", "node 0 has: etcd: {port: ");
         assertThat(hosts.good(command("add-node 3" + OPTIONS), Map.of())).containsPattern("\n3 +VOTER ");
         assertThat(firstLineOfReply(260 + 3, "EXISTS name1\r\n")).isEqualTo(":1");
         assertServesEtcdClients(0, 1, 2, 3);

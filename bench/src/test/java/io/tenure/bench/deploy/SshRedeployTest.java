@@ -70,18 +70,17 @@ final class SshRedeployTest {
     }
 
     @Test
-    void anUpgradeKeepsAClusterOfTheLastVersionWithoutTls() throws Exception {
-        Shell upgraded = run("""
-                cd home/tenure
-                export JAVA_HOME="$PWD/../.."
-                grep -v ^security: node0.settings > old && mv old node0.settings
-                touch node.jar.new kv.jar.new
-                sed 's/^  deploy_node "$1" "$(runner_of/  install_node "$1" "$(runner_of/' node.sh > without-start.sh
-                bash without-start.sh upgrade 0
-                """);
+    void aNewNodeNeedsTheProfileThatThePreviousScriptHasWrittenAtAnotherPosition() throws Exception {
+        String compare = """
+                . deploy/ssh/members.sh
+                fail() { echo "$*"; exit 1; }; has_id() { :; }; index_of() { :; }; nodes=0; members=0; dir=.
+                on_host() { printf '%%s\n' 'nodeId: 0' 'profile: geo' 'security: none'; }
+                settings_of() { printf '%%s\n' 'nodeId: 0' 'security: none' '%s'; }
+                refuse_other_options
+                """;
 
-        assertThat(upgraded.exitCode()).as(upgraded.output()).isZero();
-        assertThat(scratch.resolve("home/tenure/node0.settings")).content().containsOnlyOnce("\nsecurity: none\n");
+        assertThat(run(compare.formatted("profile: geo"))).isEqualTo(new Shell(0, ""));
+        assertThat(run(compare.formatted("")).output()).contains("node 0 has: profile: geo");
     }
 
     @Test
@@ -107,25 +106,25 @@ final class SshRedeployTest {
                 .contains(
                         HEADING,
                         "node 0: - profile: lan",
-                        "node 0: + profile: geo",
                         "node 0: - redis: {port: 9260,",
                         "node 0: - JVM option -Xmx3g",
                         "node 0: - scrub: everyMillis: 5000",
                         "node 0: + member {id: 0, peer: \"127.0.0.1:7100\"")
                 .doesNotContain(QUESTION);
-        assertThat(scratch.resolve("home/tenure/node0.yaml")).content().contains("profile: geo");
+        assertThat(scratch.resolve("home/tenure/node0.yaml"))
+                .content()
+                .doesNotContain("profile", "earlyCommit", "priority");
     }
 
     @Test
-    void anExistingClusterGetsTheEtcdPortAndLosesItsDataFormat() throws Exception {
-        Shell opened = run("echo 'dataFormat: 5' | tee -a home/tenure/node0.{yaml,settings}; " + DEPLOY
-                + "--etcd --bind 0.0.0.0 --data-format 6");
+    void anExistingClusterGetsTheEtcdPortAndTurnsEarlyCommitOff() throws Exception {
+        Shell opened = run(DEPLOY + "--etcd --bind 0.0.0.0 --no-early-commit");
 
         assertThat(opened.exitCode()).as(opened.output()).isZero();
         assertThat(opened.output())
                 .contains(
                         "node 0: + etcd: {port: 7290, bindAddress: \"0.0.0.0\", advertiseAddress: \"127.0.0.1:7290\"}");
-        assertThat(scratch.resolve("home/tenure/node0.yaml")).content().doesNotContain("dataFormat");
+        assertThat(scratch.resolve("home/tenure/node0.yaml")).content().contains("earlyCommit: false");
     }
 
     @Test
@@ -147,8 +146,8 @@ final class SshRedeployTest {
     @EnabledOnOs(value = OS.LINUX, disabledReason = "the command script has other options elsewhere")
     @CsvSource({
         "'', no, true, 1, lan",
-        "'', yes, true, 0, geo",
-        "--yes, no, false, 0, geo",
+        "--profile geo, yes, true, 0, geo",
+        "--profile geo --yes, no, false, 0, geo",
         OPTIONS + ", no, false, 0, lan"
     })
     void onATerminalChangesNeedConsent(String options, String answer, boolean asks, int exitCode, String profile)

@@ -77,7 +77,6 @@ final class SshSecurityTest {
         "require require, yes=no running=; authority other > hosts.certs/ca.pem, To keep the CA",
         "require require, rm hosts.certs/b.key, cannot read hosts.certs/b.key",
         "require require, authority other > hosts.certs/ca.pem, node 0 trusts another CA",
-        "require require, node_jar=old running=; authority other > hosts.certs/ca.pem, node 0 trusts another CA",
         "require require, further=\"security: none\", this cluster is secured",
         "require require, further=\"security: {stage: accept}\", this script sets the files and the stage",
         "none none, further=\"security: {openMetrics: true}\", need --secure",

@@ -331,13 +331,6 @@ final class UpScriptTest {
     }
 
     @Test
-    void anOlderDataFormatIsRefused() throws Exception {
-        assertThat(up("--data-format 5").output())
-                .contains("delete --data-format 5")
-                .doesNotContain(" is in use");
-    }
-
-    @Test
     void anUpgradeNeedsARunningCluster() throws Exception {
         Shell refused = bash("deploy/local/up.sh upgrade");
         assertThat(refused.exitCode()).isEqualTo(1);

@@ -48,6 +48,7 @@ final class PublicationQueueTest {
         add(1 << 20);
         pollAllBytes();
         add(1 << 20);
+        add(1 << 20);
 
         assertThat(queue.poll())
                 .isEqualTo(Publications.newBuilder().setLost(true).build());

@@ -85,7 +85,7 @@ public final class PublicationsTarget implements PeerPublications.Listener {
 
     private void publish(PublicationQueue queue, int number) {
         ChannelMessage.Builder message = ChannelMessage.newBuilder()
-                .setMessage(TEXT.substring(0, MESSAGE_BYTES[choices.below(MESSAGE_BYTES.length)]));
+                .setText(TEXT.substring(0, MESSAGE_BYTES[choices.below(MESSAGE_BYTES.length)]));
         due.add(PubSubNote.newBuilder()
                 .setQuestion(number)
                 .setOrdered(OrderedMessages.newBuilder().addMessages(message))
