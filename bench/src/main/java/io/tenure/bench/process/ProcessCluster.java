@@ -37,7 +37,7 @@ import javax.net.SocketFactory;
  * {@link #close}, or when this JVM exits.
  */
 public final class ProcessCluster implements AutoCloseable {
-    /** The storage format of a new or converted cluster. */
+    /** The storage format of every cluster. */
     public static final int NEWEST_FORMAT = 6;
 
     static final String CLUSTER_ID = "processes";
@@ -449,15 +449,6 @@ public final class ProcessCluster implements AutoCloseable {
                                                 ? MemberRole.LEARNER
                                                 : MemberRole.VOTER)
                                 && ids.contains(member.getNodeId()));
-    }
-
-    /** Waits until every running node has applied this storage format. */
-    public void awaitFormat(int format) throws InterruptedException {
-        await(
-                "storage format " + format,
-                () -> ids().stream()
-                        .filter(this::isRunning)
-                        .allMatch(id -> metric(id, "format").orElse(0L) == format));
     }
 
     /** Waits for a leader that a majority acknowledges. */

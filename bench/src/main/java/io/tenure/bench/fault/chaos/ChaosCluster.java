@@ -1,6 +1,5 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.NodeEnvironment;
@@ -126,35 +125,7 @@ public final class ChaosCluster implements AutoCloseable {
             certificates.secure(processes);
             net.useTlsForPeers(certificates.firstNodeFiles());
         }
-        if (setup.oldBuild().isPresent()) {
-            foundWithOldBuild();
-        } else {
-            processes.startAll();
-        }
-    }
-
-    /**
-     * The old build cannot join a cluster that this build has founded. The new nodes then convert the cluster without
-     * the old one, because they write no snapshots before that, and some faults need snapshots.
-     */
-    private void foundWithOldBuild() throws IOException, InterruptedException {
-        List<Integer> upgraded =
-                processes.ids().stream().filter(id -> id != OLD_NODE).toList();
-        oldNodes.addAll(upgraded);
         processes.startAll();
-        for (int id : processes.ids()) {
-            processes.awaitCaughtUp(id, Await.TIMEOUT);
-        }
-        for (int id : processes.ids()) {
-            processes.stop(id);
-        }
-        for (int id : upgraded) {
-            oldNodes.remove(id);
-            processes.start(id);
-        }
-        processes.awaitFormat(ProcessCluster.NEWEST_FORMAT);
-        processes.start(OLD_NODE);
-        processes.awaitFormat(ProcessCluster.NEWEST_FORMAT);
     }
 
     /** Gives a node its region and its disk. */

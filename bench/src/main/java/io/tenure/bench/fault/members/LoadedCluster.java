@@ -39,6 +39,7 @@ public final class LoadedCluster implements AutoCloseable {
     private static final int WRITES_PER_READ = 10;
 
     private final ProcessCluster cluster;
+    private final String addresses;
     private final double writesPerSecond;
     private final LogArchive archive;
     private final OperationRecorder operations = new OperationRecorder();
@@ -57,7 +58,14 @@ public final class LoadedCluster implements AutoCloseable {
     /** Starts the nodes and the load, with credentials for all clients. */
     public LoadedCluster(ProcessCluster cluster, double writesPerSecond, Credentials credentials)
             throws IOException, InterruptedException {
+        this(cluster, cluster.addresses(), writesPerSecond, credentials);
+    }
+
+    /** Starts the nodes and the load. All clients are given these addresses. */
+    LoadedCluster(ProcessCluster cluster, String addresses, double writesPerSecond, Credentials credentials)
+            throws IOException, InterruptedException {
         this.cluster = cluster;
+        this.addresses = addresses;
         this.writesPerSecond = writesPerSecond;
         cluster.startAll();
         for (int id : cluster.ids()) {
@@ -70,18 +78,18 @@ public final class LoadedCluster implements AutoCloseable {
     }
 
     private TenureClient connectOperator(Credentials credentials) {
-        return TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT), credentials);
+        return TenureClient.connect(ClientOptions.of(addresses).withTimeout(Await.TIMEOUT), credentials);
     }
 
     private void startLoad(Credentials credentials) {
-        target = TenureTarget.connect(cluster.addresses(), credentials);
+        target = TenureTarget.connect(addresses, credentials);
         writes = start(target, Workload.SET, writesPerSecond, writeLatencies);
         start(target, Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
     }
 
     /** Adds the same load from another client, which the caller closes. Returns its writes. */
     Load addLoad(Target client) {
-        Load added = start(client, Workload.SET, writesPerSecond, new Latencies());
+        Load added = start(client, Workload.SET, writesPerSecond, writeLatencies);
         start(client, Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
         return added;
     }

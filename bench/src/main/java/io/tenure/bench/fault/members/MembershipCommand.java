@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "Changes the members of its own cluster under load. Then it checks that the history is linearizable, and that each acknowledged write is in the log once.",
             "resize: goes from 1 to 3 to 5 to 3 members, and replaces each, the leader last. No operation may fail, and no write may wait longer than in a rolling restart.",
             "crashes: kills the leader, the new node or all nodes at each step of a replacement.",
-            "upgrades: upgrades clusters of the previous version, one node at a time or after a stop of all, and rolls them back. That version must refuse the data directory of a new cluster, and restore its backup.",
+            "upgrades: upgrades clusters of the previous version, one node at a time or after a stop of all, and rolls them back. Some of them span regions. No operation may fail while a majority runs, and no lock may be lost.",
             "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
         },
         exitCodeOnExecutionException = 2)
@@ -59,8 +59,15 @@ public final class MembershipCommand implements Callable<Integer> {
 
     @Option(
             names = "--short",
-            description = "upgrades: only two rolling upgrades with their rollbacks, and the new cluster")
+            description = "upgrades: only three clusters, of which those across regions end right after their upgrade")
     private boolean isShort;
+
+    @Option(
+            names = "--cases",
+            split = ",",
+            paramLabel = "CASE",
+            description = "upgrades: ${COMPLETION-CANDIDATES} (each)")
+    private List<UpgradeCase> cases = List.of();
 
     @Mixin
     private ProcessOptions options;
@@ -75,17 +82,14 @@ public final class MembershipCommand implements Callable<Integer> {
         if ((check == Check.UPGRADES) != (oldBuild != null)) {
             throw options.usageError("upgrades needs --old-build, and the other checks do not take it");
         }
-        if (isShort && check != Check.UPGRADES) {
-            throw options.usageError("only upgrades takes --short");
+        if ((isShort || !cases.isEmpty()) && check != Check.UPGRADES) {
+            throw options.usageError("only upgrades takes --short and --cases");
         }
         Path oldNodeJar = oldJar("node/target/node.jar");
         Path oldKvJar = oldJar("client/target/kv.jar");
         // The resize check measures latency, so it uses the production JVM options, sized for five nodes.
         ClusterPlan plan = options.plan(
-                "members",
-                3,
-                Upgrades.SETTINGS,
-                check == Check.RESIZE ? JvmOptions.deployed(5) : JvmOptions.SHORT_LIVED);
+                "members", 3, List.of(), check == Check.RESIZE ? JvmOptions.deployed(5) : JvmOptions.SHORT_LIVED);
         try {
             switch (check) {
                 case RESIZE -> resize(plan);
@@ -109,8 +113,8 @@ public final class MembershipCommand implements Callable<Integer> {
 
     private void resize(ClusterPlan plan) throws IOException, InterruptedException {
         ProcessOptions.warnIfInMemory(plan);
-        Resizing.Result result = Resizing.run(
-                part(plan, "resize", 1, plan.nodeJar(), Resizing.SETTINGS), rate, SETTLE_SECONDS, System.out::println);
+        Resizing.Result result =
+                Resizing.run(part(plan, "resize", 1, Resizing.SETTINGS), rate, SETTLE_SECONDS, System.out::println);
         System.out.printf(
                 Locale.ROOT,
                 "The longest wait of a write was %.1f ms in the membership changes, and %.1f ms in the rolling restart.%n",
@@ -125,33 +129,32 @@ public final class MembershipCommand implements Callable<Integer> {
     private void crashes(ClusterPlan plan) throws IOException, InterruptedException {
         for (Crashes.Replaced whom : replaced) {
             for (Crashes.Victim victim : victims) {
-                List<Crashes.Case> cases = new ArrayList<>();
+                List<Crashes.Case> steps = new ArrayList<>();
                 for (Crashes.Step step : Crashes.Step.values()) {
-                    cases.add(new Crashes.Case(step, victim, whom));
+                    steps.add(new Crashes.Case(step, victim, whom));
                 }
                 String name = ("replace-" + whom + "-kill-" + victim).toLowerCase(Locale.ROOT);
-                problems.addAll(
-                        Crashes.run(part(plan, name, 3, plan.nodeJar(), Crashes.SETTINGS), cases, System.out::println));
+                problems.addAll(Crashes.run(part(plan, name, 3, Crashes.SETTINGS), steps, System.out::println));
             }
         }
     }
 
     private void upgrades(ClusterPlan plan, Path oldNodeJar, Path oldKvJar) throws IOException, InterruptedException {
-        for (Upgrades.Case each : isShort ? Upgrades.SHORT_CASES : Upgrades.CASES) {
-            ClusterPlan older = part(plan, each.name(), 3, oldNodeJar, plan.settings());
-            problems.addAll(Upgrades.run(each, older, plan.nodeJar(), oldKvJar, System.out::println));
+        Upgrades.Jars jars = new Upgrades.Jars(oldNodeJar, oldKvJar, plan.nodeJar());
+        List<UpgradeCase> usual = isShort ? UpgradeCase.SHORT : List.of(UpgradeCase.values());
+        for (UpgradeCase each : cases.isEmpty() ? usual : cases) {
+            ClusterPlan own = part(plan, each.name().toLowerCase(Locale.ROOT), 3, each.settings());
+            problems.addAll(Upgrades.run(each, isShort, own, jars, System.out::println));
         }
-        ClusterPlan newer = part(plan, "new-cluster", 3, plan.nodeJar(), plan.settings());
-        problems.addAll(ReturnByBackup.run(newer, oldNodeJar, oldKvJar, System.out::println));
     }
 
     /** Prints a heading, and returns the plan of a cluster in its own subdirectory. */
-    private ClusterPlan part(ClusterPlan plan, String name, int nodes, Path nodeJar, List<String> settings) {
+    private ClusterPlan part(ClusterPlan plan, String name, int nodes, List<String> settings) {
         Path folder = plan.folder().resolve(name);
         if (Files.exists(folder)) {
             throw options.usageError(folder + " exists already; name another directory with --data");
         }
         System.out.println("== " + name);
-        return new ClusterPlan(nodes, nodeJar, folder, settings, plan.jvmOptions());
+        return new ClusterPlan(nodes, plan.nodeJar(), folder, settings, plan.jvmOptions());
     }
 }

@@ -31,8 +31,7 @@ final class OldClient implements AutoCloseable {
         input = process.outputWriter(StandardCharsets.UTF_8);
     }
 
-    /** Prepares a small JVM for any jar. */
-    static ProcessBuilder java(Path jar, String... arguments) {
+    private static ProcessBuilder java(Path jar, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = List.of(java, "-Xmx128m", "-XX:TieredStopAtLevel=1", "-jar", jar.toString());
         return new ProcessBuilder(
@@ -42,12 +41,7 @@ final class OldClient implements AutoCloseable {
 
     /** Runs one command in a new process. */
     CommandResult run(String... arguments) throws IOException, InterruptedException {
-        return runAt(addresses, arguments);
-    }
-
-    /** Runs one command in a new process, for another cluster. */
-    CommandResult runAt(String cluster, String... arguments) throws IOException, InterruptedException {
-        Stream<String> options = Stream.of("--cluster", cluster, "--timeout", Await.TIMEOUT.toSeconds() + "s");
+        Stream<String> options = Stream.of("--cluster", addresses, "--timeout", Await.TIMEOUT.toSeconds() + "s");
         return CommandResult.of(
                 java(kvJar, Stream.concat(options, Stream.of(arguments)).toArray(String[]::new))
                         .command());

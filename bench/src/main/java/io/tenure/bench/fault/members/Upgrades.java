@@ -8,6 +8,10 @@ import io.tenure.bench.process.ClusterPlan.CommandResult;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.SnapshotText;
 import io.tenure.bench.process.Transfers;
+import io.tenure.client.recipes.FencedLock;
+import io.tenure.client.recipes.HeldKey;
+import io.tenure.client.recipes.KeepAlive;
+import io.tenure.client.security.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -18,165 +22,151 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Upgrades a cluster of the previous version and rolls it back, under a load from the SDKs of both versions. The old
- * SDK holds a lock, and a {@code kv shell} of the old version stays connected.
+ * Upgrades a cluster of the previous version and rolls it back. The SDKs of both versions write, read and hold a lock,
+ * and a {@code kv shell} of the old version stays connected.
  */
-public final class Upgrades {
-    /**
-     * Settings with frequent snapshots, so that each version has to read snapshots that the other wrote. The long
-     * timeouts keep a busy machine from causing one election after another.
-     */
-    public static final List<String> SETTINGS = List.of(
-            "profile: lan",
-            "leaseMillis: 1500",
-            "electionTimeoutMillis: {min: 1700, max: 2500}",
-            "limits: {segmentBytes: 32 KiB}",
-            "snapshots: {everyLogBytes: 32 KiB, keepLogBytes: 256 KiB}");
-
-    static final List<Case> SHORT_CASES = List.of(new Case(1, Order.NEW_LEADER_FIRST), new Case(5, Order.LEADER_LAST));
-
-    static final List<Case> CASES = List.of(
-            new Case(1, Order.LEADER_LAST),
-            new Case(1, Order.NEW_LEADER_FIRST),
-            new Case(2, Order.LEADER_LAST),
-            new Case(3, Order.LEADER_LAST),
-            new Case(3, Order.NEW_LEADER_FIRST),
-            new Case(5, Order.LEADER_LAST),
-            new Case(6, Order.LEADER_LAST),
-            new Case(1, Order.ALL_STOPPED),
-            new Case(3, Order.ALL_STOPPED),
-            new Case(5, Order.ALL_STOPPED),
-            new Case(6, Order.ALL_STOPPED));
-
+final class Upgrades {
     /** The rate of each of the two SDKs. */
-    static final double WRITES_PER_SECOND = 100;
+    private static final double WRITES_PER_SECOND = 100;
+
+    /** An upgraded cluster across regions chooses its timing and moves its leader within this time. */
+    private static final double TUNING_SECONDS = 45;
 
     private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(10);
     private static final String FIRST_KEY = "written-once";
 
-    /** How the nodes get the new version. */
-    enum Order {
-        /** One at a time, as the manual says, so that the cluster is converted last. */
-        LEADER_LAST,
-        /** One at a time, but the first new node takes the leadership, and converts a cluster of old followers. */
-        NEW_LEADER_FIRST,
-        /** After a stop of all nodes, during which operations may fail. */
-        ALL_STOPPED
-    }
-
-    /** One cluster, which the old version brings into this storage format. */
-    record Case(int format, Order order) {
-        String name() {
-            return "format-" + format + "-"
-                    + order.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
+    /** The jars of the previous version, and the node of this one. */
+    record Jars(Path oldNode, Path oldKv, Path newNode) {}
 
     private final ProcessCluster cluster;
     private final LoadedCluster loaded;
     private final OldClient client;
     private final OldSdk sdk;
+    private final KeepAlive keepAlive;
     private final Load oldWrites;
     private final Consumer<String> progress;
     private final List<String> problems = new ArrayList<>();
 
-    /** Null until the lock is taken. */
-    private OldSdk.Lock lock;
+    /** Both are null until the locks are taken. */
+    private OldSdk.Lock oldLock;
+
+    private HeldKey newLock;
 
     private Upgrades(
-            ProcessCluster cluster, LoadedCluster loaded, OldClient client, OldSdk sdk, Consumer<String> progress) {
+            ProcessCluster cluster,
+            LoadedCluster loaded,
+            OldClient client,
+            OldSdk sdk,
+            KeepAlive keepAlive,
+            Consumer<String> progress) {
         this.cluster = cluster;
         this.loaded = loaded;
         this.client = client;
         this.sdk = sdk;
+        this.keepAlive = keepAlive;
         this.progress = progress;
         oldWrites = loaded.addLoad(sdk);
     }
 
-    /** Runs one case, and returns the violations. */
-    static List<String> run(Case wanted, ClusterPlan older, Path newNodeJar, Path oldKvJar, Consumer<String> progress)
+    /**
+     * Runs one case, and returns the violations.
+     *
+     * @param isShort whether a cluster across regions ends right after its upgrade
+     */
+    static List<String> run(UpgradeCase wanted, boolean isShort, ClusterPlan plan, Jars jars, Consumer<String> progress)
             throws IOException, InterruptedException {
-        try (ProcessCluster cluster = new ProcessCluster(older)) {
-            if (wanted.format() > 3) {
-                List<String> settings = new ArrayList<>(older.settings());
-                settings.add("dataFormat: " + wanted.format());
-                cluster.changeSettings(settings);
-            }
-            try (OldSdk sdk = new OldSdk(oldKvJar, cluster.addresses());
-                    LoadedCluster loaded = new LoadedCluster(cluster, WRITES_PER_SECOND);
-                    OldClient client = new OldClient(
-                            oldKvJar, cluster.addresses(), older.folder().resolve("kv.out"))) {
-                Upgrades upgrades = new Upgrades(cluster, loaded, client, sdk, progress);
+        ClusterPlan first = plan.withNodeJar(wanted == UpgradeCase.NEW_CLUSTER ? jars.newNode() : jars.oldNode());
+        try (Regions regions = new Regions();
+                ProcessCluster cluster =
+                        wanted.spansRegions() ? new ProcessCluster(first, regions) : new ProcessCluster(first)) {
+            String addresses = wanted.spansRegions() ? regions.openForClients(cluster) : cluster.addresses();
+            try (LoadedCluster loaded = new LoadedCluster(cluster, addresses, WRITES_PER_SECOND, Credentials.NONE);
+                    KeepAlive keepAlive = new KeepAlive(loaded.operator(), LOCK_TIME_TO_LIVE);
+                    OldSdk sdk = new OldSdk(jars.oldKv(), addresses);
+                    OldClient client =
+                            new OldClient(jars.oldKv(), addresses, plan.folder().resolve("kv.out"))) {
+                Upgrades upgrades = new Upgrades(cluster, loaded, client, sdk, keepAlive, progress);
                 upgrades.prepare(wanted);
-                cluster.changeSettings(older.settings());
-                cluster.changeNodeJar(newNodeJar);
-                upgrades.upgrade(wanted.order());
-                cluster.changeNodeJar(older.nodeJar());
-                upgrades.restartInTurn(Order.LEADER_LAST);
-                upgrades.check("the rollback", ProcessCluster.NEWEST_FORMAT);
-                return upgrades.finish(wanted.order() == Order.ALL_STOPPED);
+                if (wanted != UpgradeCase.NEW_CLUSTER) {
+                    upgrades.upgrade(wanted, jars.newNode());
+                }
+                if (!isShort || !wanted.spansRegions()) {
+                    upgrades.rollBack(wanted, jars.oldNode());
+                }
+                return upgrades.finish(wanted == UpgradeCase.ALL_STOPPED);
             }
         }
     }
 
-    /** A lock would take a cluster out of format 1, and its holder would give it up during a long stop of all nodes. */
-    private void prepare(Case wanted) throws IOException, InterruptedException {
+    /** The holder of a lock would give it up during a long stop of all nodes. */
+    private void prepare(UpgradeCase wanted) throws IOException, InterruptedException {
         loaded.operator().set(FIRST_KEY, "first");
-        if (wanted.format() == 3) {
-            runOldKv("members", "update", "0", "--region", "eu");
+        if (wanted != UpgradeCase.ALL_STOPPED) {
+            takeLocks();
         }
-        if (wanted.format() > 1 && wanted.order() != Order.ALL_STOPPED) {
-            takeLock();
-        }
-        check("the start", wanted.format());
+        check("the start");
     }
 
-    private void upgrade(Order order) throws IOException, InterruptedException {
-        if (order == Order.ALL_STOPPED) {
+    private void upgrade(UpgradeCase wanted, Path newNodeJar) throws IOException, InterruptedException {
+        cluster.changeNodeJar(newNodeJar);
+        if (wanted == UpgradeCase.ALL_STOPPED) {
             for (int id : loaded.leaderLast()) {
                 cluster.stop(id);
             }
             cluster.startAll();
+            takeLocks();
         } else {
-            restartInTurn(order);
+            restartInTurn(wanted.hasNewLeaderFirst());
         }
-        cluster.awaitFormat(ProcessCluster.NEWEST_FORMAT);
-        takeLock();
-        check("the upgrade", ProcessCluster.NEWEST_FORMAT);
+        check("the upgrade");
     }
 
-    private void restartInTurn(Order order) throws IOException, InterruptedException {
+    /** As the manual says, a cluster across regions gets the profile for that. */
+    private void rollBack(UpgradeCase wanted, Path oldNodeJar) throws IOException, InterruptedException {
+        if (wanted.spansRegions()) {
+            loaded.awaitWrites(TUNING_SECONDS);
+            check("the cluster has tuned itself");
+            cluster.changeSettings(UpgradeCase.REGIONS_GEO.settings());
+        }
+        cluster.changeNodeJar(oldNodeJar);
+        restartInTurn(false);
+        check("the rollback");
+    }
+
+    private void restartInTurn(boolean firstOneLeads) throws IOException, InterruptedException {
         List<Integer> ids = loaded.leaderLast();
         for (int id : ids) {
             loaded.restart(id);
-            if (order == Order.NEW_LEADER_FIRST && id == ids.get(0)) {
+            if (firstOneLeads && id == ids.getFirst()) {
                 Transfers.retry(() -> loaded.operator().transfer(id));
-                cluster.awaitFormat(ProcessCluster.NEWEST_FORMAT);
-                takeLock();
             }
-            checkLockAndData("the restart of node " + id);
-            if (id == ids.get(0)) {
-                runOldKv("check"); // Both versions are running.
+            checkLocksAndData("the restart of node " + id);
+            if (id == ids.getFirst()) {
+                compareMembers(); // Both versions are running.
             }
         }
     }
 
-    private void takeLock() {
-        if (lock == null) {
-            lock = sdk.lock("lock", LOCK_TIME_TO_LIVE);
-        }
+    private void takeLocks() {
+        oldLock = sdk.lock("old-lock", LOCK_TIME_TO_LIVE);
+        newLock = new FencedLock(keepAlive, "new-lock", "owner").tryAcquire().orElseThrow();
     }
 
-    private void check(String after, int format) throws IOException, InterruptedException {
+    private void check(String after) throws IOException, InterruptedException {
         long oldWritesBefore = oldWrites.done();
-        cluster.awaitFormat(format);
         awaitNewSnapshots();
         cluster.await("a write of the old SDK", () -> oldWrites.done() > oldWritesBefore);
         client.use(loaded);
-        checkLockAndData(after);
-        runOldKv("check");
-        progress.accept("after " + after + ": format " + format
-                + (lock == null ? ", no lock" : ", fencing token " + lock.token()));
+        checkLocksAndData(after);
+        compareMembers();
+        ProcessCluster.Leader leader = cluster.awaitLeader(Await.TIMEOUT);
+        progress.accept(String.format(
+                Locale.ROOT,
+                "after %s: node %d leads in term %d, and the slowest write took %,d ms",
+                after,
+                leader.id(),
+                leader.term(),
+                loaded.takeLongestWait().toMillis()));
     }
 
     /** The next version then starts from them. The last ones are compared with the whole log, key by key. */
@@ -201,18 +191,27 @@ public final class Upgrades {
         }
     }
 
-    private void checkLockAndData(String after) throws IOException, InterruptedException {
-        require(lock == null || lock.guardsWrite("guarded"), "after " + after + ", the lock is lost");
+    private void checkLocksAndData(String after) {
+        if (oldLock != null) {
+            require(oldLock.guardsWrite("guarded"), "after " + after + ", the lock of the old SDK is lost");
+            require(
+                    newLock.isHeld()
+                            && loaded.operator()
+                                    .set("guarded", "x", newLock.guard())
+                                    .held(),
+                    "after " + after + ", the lock of the new SDK is lost");
+        }
         require(loaded.operator().get(FIRST_KEY).isPresent(), "after " + after + ", the first key is lost");
     }
 
-    private void runOldKv(String... arguments) throws IOException, InterruptedException {
-        CommandResult result = client.run(arguments);
-        require(result.exitCode() == 0, "kv " + String.join(" ", arguments) + " has failed: " + result);
+    private void compareMembers() throws IOException, InterruptedException {
+        CommandResult result = client.run("check");
+        require(result.exitCode() == 0, "kv check has failed: " + result);
     }
 
     private List<String> finish(boolean mayFail) throws IOException, InterruptedException {
-        lock.close();
+        oldLock.close();
+        newLock.close();
         require(client.finish(), "a command of the old client has failed; see kv.out");
         problems.addAll(loaded.finish(mayFail, progress));
         return problems;
