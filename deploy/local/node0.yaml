@@ -66,7 +66,8 @@ etcd:
 # >   etcdCertificate: etcd/server.crt
 # >   etcdKey: etcd/server.key
 
-# Choose `lan` for one data center, or `geo` for round trips of up to 300 ms.
+# By default (`auto`), the cluster chooses `lan` for one data center, or `geo` for round trips of up to 300 ms.
+# Where a default depends on the profile, this file shows that of `lan`.
 # profile: lan
 
 # These settings override the profile. With `geo`, they can turn fast failover off (docs/configuration.md#timing).

@@ -296,10 +296,12 @@ final class SettingsTest {
             assertThat(member.client()).isEqualTo(new HostPort("127.0.0.1", 7200 + member.id()));
         }
         assertThat(settings.nodeFolder()).isEqualTo("assignment/logs_node_" + id);
-        assertThat(settings.profile()).isEqualTo(Settings.Profile.LAN);
+        assertThat(settings.profile()).isEqualTo(Settings.Profile.AUTO);
     }
 
-    /** The example's commented-out lines claim to show the defaults, so uncommenting them must change nothing. */
+    /**
+     * The example's commented-out lines claim to show the defaults of lan, so uncommenting them must only select that.
+     */
     @Test
     void theExampleSettingsFileShowsTheRealDefaults() throws IOException {
         String text = Files.readString(LOCAL.resolve("node0.yaml"));
@@ -319,7 +321,7 @@ final class SettingsTest {
                 .matcher(text)
                 .replaceAll("");
 
-        Settings implicit = Settings.parse("node0.yaml", text);
+        Settings implicit = Settings.parse("node0.yaml", text + "profile: lan\n");
         Settings explicit = Settings.parse("node0.yaml", spelledOut);
 
         assertThat(explicit.summary()).isEqualTo(implicit.summary());
