@@ -192,7 +192,6 @@ note_facts() {
   if [ -n "$faults" ] && [ "${#ids[@]}" -ge 3 ]; then
     facts+=(--fact "faults=each lasts $fault_seconds s, and is watched for $fault_seconds s more; $rate operations per second in each region")
   fi
-  [ "$adaptive" = no ] || facts+=(--fact "timing=fitted to the distances (adaptiveTiming)")
   [ -z "$settings" ] || facts+=(--fact "further settings of the nodes=$(tr '\n' ';' < "$settings")")
   [ -z "$jvm" ] || facts+=(--fact "JVM options of the nodes=$jvm")
   [ "${#layout[@]}" -eq 0 ] || facts+=("${layout[@]}" --fact "layout=with ${layout[*]}")
@@ -220,14 +219,15 @@ measure_load() {
 }
 
 measure() {
-  on_every_host trips
   local files=() file
-  while IFS= read -r file; do files+=("$file"); done <<< "$(answers trips)"
-  if [ -z "$leader" ]; then leader="$(bench geo-report --best "${files[@]}")"; fi
-  say "the leader goes to $leader"
+  if [ -z "$leader" ]; then
+    leader="$(client 0 settle)"
+    say "the cluster has placed its leader in $leader"
+  else
+    say "the leader goes to $leader"
+  fi
   client "$(index_of "$leader")" lease
   say "measuring: about $(printf '%s %s\n' "$seconds" "$warmup" | awk '{ print int(12 * ($1 + $2) + 10) }') s"
-  files=()
   while IFS= read -r file; do files+=("$file"); done <<< "$(answers load)"
   note_facts
   # The load is measured first, so that its report exists even if a fault aborts the run.

@@ -36,12 +36,11 @@
 #                                       Redis ports, and prints a verdict for each goal of read leases. The faults are
 #                                       then holder (kill -9 of the farthest holder) and crash, unless --faults names
 #                                       others
-#     [--early-commit]                  switches early commit on, measures SET and INCR through the SDK and the Redis
-#                                       ports and the reads that they may delay, and prints a verdict for each goal. The
-#                                       fault is then crash
+#     [--early-commit]                  switches early commit on at any distance, measures SET and INCR through the SDK
+#                                       and the Redis ports and the reads that they may delay, and prints a verdict for
+#                                       each goal. The fault is then crash
 #     [--read-lease-prefix PREFIX]      the same measurements, with read leases for this prefix, such as config/; may be
 #                                       repeated
-#     [--adaptive]                      turns on adaptiveTiming
 #     [--seconds S] [--warmup S]        the length of each measurement (default: 10) and of its warm-up (default: 2)
 #     [--faults A,B,...]                the leader faults: none, or any of crash, silence, stop, transfer and, with
 #                                       --local, partition and cuts (default: all)
@@ -49,7 +48,7 @@
 #     [--fault-seconds S] [--rate R]    the length of each fault (default: 6), and the operations per second in each
 #                                       region during it (default: 200)
 #     [--leader REGION]                 the leader's region (default: the one with the highest priority in the
-#                                       inventory, or else the one with the fastest writes)
+#                                       inventory, or else the one that the cluster chooses)
 #     [--out DIR]                       the directory for the results (default: bench/target/geo-NAME-DATE)
 #
 # Writes geo.md, geo.html, geo.json, geo.png, faults.png and geo.hlog (histograms).
@@ -136,7 +135,6 @@ node_dir="" # the directory of deploy/ssh on the hosts; it equals $dir except on
 runner="nohup"
 keep=no
 delete=no
-adaptive=no
 settings=""
 jvm=""
 state=tenure-geo-gcp
@@ -156,11 +154,6 @@ while [ $# -gt 0 ]; do
     *" --tls" | *" --quorum-reads" | *" --bulk-mbits") fail "$1 needs --local" ;;
     *" --early-commit")
       early_commit=yes
-      shift
-      continue
-      ;;
-    *" --adaptive")
-      adaptive=yes
       shift
       continue
       ;;
@@ -223,8 +216,6 @@ fi
 if [ "$early_commit" = yes ]; then
   layout+=(--early-commit)
   deploy_options+=(--early-commit)
-elif [ "$mode" = --gcp ]; then
-  deploy_options+=(--no-early-commit)
 fi
 case "$faults:${#layout[@]}:$read_leases" in
   none:*) faults="" ;;
@@ -245,21 +236,14 @@ for value in ${faults//,/ }; do
   esac
 done
 number --base-port "$base_port" 1024 55000
-[ -z "$settings" ] || check_input_file file "$settings"
+if [ -n "$settings" ]; then
+  check_input_file file "$settings"
+  deploy_options+=(--settings "$settings")
+fi
 [ "$keep$delete" != yesyes ] || fail "--keep and --delete exclude each other"
 
 # shellcheck source=bench/geo-hosts.sh
 . "$root/bench/geo-hosts.sh"
-
-# Adds the option for the nodes' additional settings to $deploy_options.
-choose_settings() {
-  [ "$adaptive" = yes ] || [ -n "$settings" ] || return 0
-  {
-    [ "$adaptive" = no ] || printf 'adaptiveTiming: true\n'
-    [ -z "$settings" ] || cat "$settings"
-  } > "$results/settings"
-  deploy_options+=(--settings "$results/settings")
-}
 
 # ---------------------------------------------------------------------------------------------- on given hosts
 
@@ -289,8 +273,7 @@ on_given_hosts() {
   check_plan
   results="$(mktemp -d)"
   trap stop_hosts EXIT
-  choose_settings
-  ssh_cluster deploy --yes --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
+  ssh_cluster deploy --yes ${deploy_options[@]+"${deploy_options[@]}"}
   copy_bench
   measure
 }
@@ -321,9 +304,8 @@ on_google_cloud() {
   local planned
   results="$(mktemp -d)"
   trap tidy_up EXIT
-  choose_settings
   # A dry run refuses bad options before anything is rented, and names the regions.
-  planned="$(gcp_cluster deploy --dry-run --profile geo ${deploy_options[@]+"${deploy_options[@]}"})"
+  planned="$(gcp_cluster deploy --dry-run ${deploy_options[@]+"${deploy_options[@]}"})"
   if [ "$dry_run" = yes ]; then
     gcp_cluster make --dry-run
     say "$planned"
@@ -339,7 +321,7 @@ on_google_cloud() {
   trap offer_to_delete EXIT
   gcp_cluster make
   read_hosts
-  gcp_cluster deploy --yes --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
+  gcp_cluster deploy --yes ${deploy_options[@]+"${deploy_options[@]}"}
   copy_bench
   measure
   remove_bench

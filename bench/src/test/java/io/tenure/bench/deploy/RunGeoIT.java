@@ -107,13 +107,12 @@ final class RunGeoIT {
         String folder = scratch.resolve("tenure-geo").toString();
         String output = hosts.good(
                 "\"$repo\"/bench/run-geo.sh --inventory inventory --leader region-1 --base-port " + hosts.basePort()
-                        + " --dir " + folder + " --adaptive --faults crash --fault-seconds 1" + SHORT + NODE,
+                        + " --dir " + folder + " --faults crash --fault-seconds 1" + SHORT + NODE,
                 Map.of());
         assertThat(output).contains("the leader goes to region-1", "## Tenure, leader in region-1", "WARN a log line");
         assertThat(results().at("/systems/0/figures")).hasSize(FIGURES);
         assertThat(results().at("/systems/0/troubles")).isEmpty();
         assertThat(results().at("/plan/load").asString()).isEqualTo("windows of 0.5 s after 0.2 s of warm-up");
-        assertThat(results().at("/plan/timing").asString()).contains("adaptiveTiming");
         assertThat(results().at("/systems/0/timelines")).hasSize(1).allSatisfy(timeline -> {
             assertThat(timeline.get("leader").asString()).isEqualTo("region-1");
             assertThat(timeline.get("nextLeader").asString())

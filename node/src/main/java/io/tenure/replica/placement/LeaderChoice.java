@@ -14,7 +14,7 @@ import java.util.function.IntPredicate;
  * period doubles for a member that fails to take over or leads only briefly, so a flapping node is avoided. This class
  * has no clock and does not depend on Raft.
  */
-final class LeaderChoice {
+public final class LeaderChoice {
     static final int NOBODY = -1;
 
     /** A member that leads for this multiple of {@link #settleNanos} has its earlier failures as leader forgotten. */
@@ -156,9 +156,12 @@ final class LeaderChoice {
 
     private boolean isBetter(Candidate candidate, Candidate present) {
         int more = ranks.get(candidate.node) - ranks.get(present.node);
-        boolean faster = candidate.waitNanos <= FASTER_SHARE * present.waitNanos
-                && present.waitNanos - candidate.waitNanos >= FASTER_NANOS;
-        return more > 0 || (more == 0 && faster);
+        return more > 0 || (more == 0 && isWorthAMove(present.waitNanos, candidate.waitNanos));
+    }
+
+    /** Whether the second mean latency is so much lower that leadership should move. It is not if either is NaN. */
+    public static boolean isWorthAMove(double presentNanos, double otherNanos) {
+        return otherNanos <= FASTER_SHARE * presentNanos && presentNanos - otherNanos >= FASTER_NANOS;
     }
 
     private boolean isBefore(Candidate candidate, Candidate other) {

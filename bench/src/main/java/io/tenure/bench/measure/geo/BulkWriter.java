@@ -72,7 +72,7 @@ final class BulkWriter implements Fault {
     @Override
     public void inject(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException {
         termBefore = system.term();
-        client = system.connect(leader, GeoLoadSpec.SET);
+        client = system.connectApart(leader, GeoLoadSpec.SET);
         load = new Load(PLAN, List.of(client), new Latencies(), operation -> {});
         wan.limitBandwidth(linkBytesPerSecond());
         startNanos = System.nanoTime();

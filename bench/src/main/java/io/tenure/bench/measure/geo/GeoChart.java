@@ -25,8 +25,12 @@ final class GeoChart {
     static List<CategoryChart> latencies(GeoResults results) {
         FastWrites fast = results.systems().get(0).fastWrites();
         List<GeoLoadSpec> writes = List.of(fast.shownWrite(), GeoLoadSpec.SET);
-        List<GeoLoadSpec> reads =
-                List.of(fast.shownRead(), GeoLoadSpec.DEFAULT_GET, GeoLoadSpec.QUORUM_RANGE, GeoLoadSpec.QUORUM_GET);
+        List<GeoLoadSpec> reads = List.of(
+                fast.shownRead(),
+                GeoLoadSpec.DEFAULT_GET,
+                GeoLoadSpec.RANGE,
+                GeoLoadSpec.QUORUM_RANGE,
+                GeoLoadSpec.QUORUM_GET);
         String read = "Linearizable reads"
                 + (fast.prefixes().isEmpty() ? "" : " of " + fast.prefixes().get(0));
         return Stream.of(

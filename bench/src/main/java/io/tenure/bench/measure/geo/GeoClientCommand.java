@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
         sortOptions = false,
         description = {
             "Runs one region's load client for bench/run-geo.sh.",
-            "trips: prints the round-trip time to each node as JSON.",
+            "settle: waits until the cluster has placed its leader, and prints that region.",
             "load: measures the cluster and prints JSON.",
             "watch: creates the file --while, records operations until it is removed, and prints JSON.",
             "lead: transfers leadership to --region, and prints the start and end in epoch milliseconds.",
@@ -31,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
         })
 public final class GeoClientCommand implements Callable<Integer> {
     private enum Action {
-        TRIPS,
+        SETTLE,
         LEAD,
         LOAD,
         WATCH,
@@ -41,7 +41,7 @@ public final class GeoClientCommand implements Callable<Integer> {
         HOLDER
     }
 
-    @Parameters(paramLabel = "ACTION", description = "trips, lead, load, watch, leader, check, lease or holder")
+    @Parameters(paramLabel = "ACTION", description = "settle, lead, load, watch, leader, check, lease or holder")
     private Action action;
 
     @Option(names = "--cluster", paramLabel = "H:P,...", required = true, split = ",", description = "nodes, by id")
@@ -100,9 +100,7 @@ public final class GeoClientCommand implements Callable<Integer> {
         List<String> holders = layout.holders(regions, action == Action.LEASE ? region : leader);
         RegionClient client = new RegionClient(region, regions, cluster);
         switch (action) {
-            case TRIPS ->
-                print(new ClientResults(
-                        region, regions, client.roundTrips(), "", RegionClient.host(), List.of(), List.of()));
+            case SETTLE -> System.out.println(client.settledLeader());
             case LEAD -> {
                 System.out.println(System.currentTimeMillis());
                 client.lead(region);

@@ -68,7 +68,7 @@ public final class GeoCommand implements Callable<Integer> {
     @Option(
             names = "--leader",
             paramLabel = "REGION",
-            description = "the leader's region (the one with the lowest mean write latency)")
+            description = "the leader's region (the one that the cluster chooses, or with read leases its center)")
     private String leader;
 
     @Option(
@@ -119,9 +119,6 @@ public final class GeoCommand implements Callable<Integer> {
 
     @Option(names = "--data", paramLabel = "DIR", description = "disk for the nodes' files (bench/target)")
     private Path data;
-
-    @Option(names = "--adaptive", description = "Tenure's nodes fit their timing to the distances (adaptiveTiming)")
-    private boolean adaptive;
 
     @Option(
             names = "--quorum-reads",
@@ -185,12 +182,13 @@ public final class GeoCommand implements Callable<Integer> {
             try (Wan wan = networkOf(matrix)) {
                 measured = EchoTrips.measure(wan, ECHO_SAMPLES, 0.5);
             }
-            String home = home(matrix);
+            String home;
             Progress.print("starting " + nodes.nodes() + " nodes");
             try (Wan wan = networkOf(matrix);
                     TenureSystem system =
                             new TenureSystem(wan, nodes, plan.holders(), plan.fastWrites(), usesTls, usesEtcdApi)) {
                 system.configure();
+                home = leader == null && plan.holders().isEmpty() ? system.awaitPlacement() : home(matrix);
                 systems.add(new SystemRun(system, wan, plan, home, Progress::print).run());
             }
             for (String other : others) {
@@ -253,6 +251,7 @@ public final class GeoCommand implements Callable<Integer> {
         }
     }
 
+    /** The plan for read leases needs the region of the leader before the cluster starts. */
     private String home(Matrix matrix) {
         return leader != null ? leader : matrix.roundTrips().bestLeader();
     }
@@ -373,10 +372,10 @@ public final class GeoCommand implements Callable<Integer> {
     private ClusterPlan nodes(int number, Path directory) {
         List<String> options = new ArrayList<>(JvmOptions.deployed(number));
         options.addAll(JvmOptions.split(jvmOptions));
-        List<String> settings = new ArrayList<>(List.of(
-                "profile: geo",
-                TenureSystem.ADAPTIVE + adaptive,
-                "earlyCommit: " + layout.fastWrites().earlyCommit()));
+        List<String> settings = new ArrayList<>();
+        if (layout.fastWrites().earlyCommit()) {
+            settings.add("earlyCommit: true");
+        }
         if (quorumReads) {
             settings.add(ClusterPlan.QUORUM_READS);
         }

@@ -67,8 +67,11 @@ record GeoLoadSpec(
             BY_LEASE,
             100,
             4_096,
-            LowerBound.TO_NEAREST_AND_LEADER,
+            LowerBound.THROUGH_PORT,
             Access.DEFAULT.by(Client.REDIS));
+
+    /** A read through the etcd port of the client's own region. */
+    static final GeoLoadSpec RANGE = get("GET etcd port", BY_LEASE, LowerBound.THROUGH_PORT);
 
     static final GeoLoadSpec BOUNDED_GET =
             get("GET bounded 2 s", ReadOptions.notOlderThan(Duration.ofSeconds(2)), LowerBound.TO_NEAREST);
@@ -136,12 +139,14 @@ record GeoLoadSpec(
         String leader = system.leader();
         List<String> holders = system.fastWrites().covers(this) ? system.holders() : List.of();
         if (workload != Workload.GET) {
+            // Tenure commits early wherever the distances make that worthwhile.
             return trips.writeMillis(
-                    client, leader, holders, system.fastWrites().earlyCommit());
+                    client, leader, holders, system.note().name().equals(TenureSystem.NAME));
         }
         double millis = lowerBound.millis(trips, client, leader);
         for (String holder : holders) {
-            if (reads.mode() == ReadMode.LEASE && (access.client() != Client.REDIS || holder.equals(client))) {
+            boolean usesPort = access.client() == Client.REDIS || lowerBound == LowerBound.THROUGH_PORT;
+            if (reads.mode() == ReadMode.LEASE && (!usesPort || holder.equals(client))) {
                 millis = Math.min(millis, trips.between(client, holder));
             }
         }

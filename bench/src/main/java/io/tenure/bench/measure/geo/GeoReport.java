@@ -22,10 +22,7 @@ final class GeoReport {
     static ReportPage of(GeoResults results, String picture) {
         GeoReport report = new GeoReport(results);
         report.head(picture);
-        if (results.systems().get(0).fastWrites().inUse()) {
-            report.summary();
-        }
-
+        report.summary();
         report.roundTrips();
         results.systems().forEach(report::latencies);
         if (results.systems().size() > 1) {
@@ -43,14 +40,17 @@ final class GeoReport {
         page.picture(picture, "The latency of writes and reads in each region");
     }
 
-    /** The table of the README. Tenure's writes and its first column of reads come from the same window. */
+    /**
+     * The table of the README. With {@link FastWrites}, Tenure's writes and its first column of reads come from the
+     * same window.
+     */
     private void summary() {
         SystemResults tenure = results.systems().get(0);
         List<SystemResults> others =
                 results.systems().subList(1, results.systems().size());
         boolean hasPrefix = !tenure.fastWrites().prefixes().isEmpty();
-        GeoLoadSpec read = tenure.fastWrites().shownRead();
-        GeoLoadSpec write = tenure.fastWrites().shownWrite();
+        GeoLoadSpec read = results.shownRead();
+        GeoLoadSpec write = tenure.fastWrites().inUse() ? tenure.fastWrites().shownWrite() : GeoLoadSpec.SET;
         List<String> head = new ArrayList<>(List.of("Clients in", "Tenure SET"));
         others.forEach(other -> head.add(other.note().name() + " SET"));
         head.add("Tenure GET" + (hasPrefix ? " of `" + read.access().keyPrefix() + "`" : ""));
@@ -111,7 +111,8 @@ final class GeoReport {
         page.heading(2, system.note().name() + ", leader in " + system.leader());
         page.paragraph("Latencies are in milliseconds. The lower bound is the measured network time. Writes and"
                 + " quorum reads need a round trip to the leader, and one from there to its nearest majority."
-                + " Lease reads go only to the leader. Follower reads go through the nearest node to the"
+                + " Tenure's early commit shortens the writes near a follower. The SDK's lease reads go only to the"
+                + " leader, but a read through the leader's own etcd or Redis port needs a majority. Follower reads go through the nearest node to the"
                 + " leader. Bounded and session reads go only to the nearest node. The column 'above' is p50"
                 + " minus the lower bound.");
         if (system.fastWrites().inUse()) {

@@ -43,9 +43,6 @@ public final class GeoReportCommand implements Callable<Integer> {
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "one result file per region")
     private List<Path> files;
 
-    @Option(names = "--best", description = "only print the leader region with the lowest mean write latency")
-    private boolean best;
-
     @Option(names = "--out", paramLabel = "DIR", description = "where the results go (here)")
     private Path out = Path.of(".");
 
@@ -72,10 +69,6 @@ public final class GeoReportCommand implements Callable<Integer> {
             clients.put(client.region(), client);
         }
         RttTable trips = trips(clients);
-        if (best) {
-            System.out.println(trips.bestLeader());
-            return 0;
-        }
         Set<String> leaders =
                 clients.values().stream().map(ClientResults::leader).collect(Collectors.toSet());
         if (leaders.size() > 1 || leaders.contains("")) {

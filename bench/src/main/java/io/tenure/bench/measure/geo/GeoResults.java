@@ -45,12 +45,18 @@ record GeoResults(
                 .isPresent()) {
             return GeoLoadSpec.WITH_QUORUM_READS;
         }
-        if (systems.get(0)
-                .figures(systems.get(0).leader(), GeoLoadSpec.QUORUM_RANGE)
-                .isPresent()) {
-            return List.of(GeoLoadSpec.SET, GeoLoadSpec.QUORUM_RANGE, GeoLoadSpec.QUORUM_GET);
+        for (GeoLoadSpec range : List.of(GeoLoadSpec.RANGE, GeoLoadSpec.QUORUM_RANGE)) {
+            if (systems.get(0).figures(systems.get(0).leader(), range).isPresent()) {
+                return List.of(GeoLoadSpec.SET, range, GeoLoadSpec.QUORUM_GET);
+            }
         }
         return systems.get(0).holders().isEmpty() ? GeoLoadSpec.TENURE : GeoLoadSpec.WITH_READ_LEASES;
+    }
+
+    /** Returns Tenure's reads that the summary shows. */
+    GeoLoadSpec shownRead() {
+        FastWrites fastWrites = systems.get(0).fastWrites();
+        return fastWrites.inUse() ? fastWrites.shownRead() : specs().get(1);
     }
 
     /** Prints whether each goal was met. */

@@ -48,6 +48,11 @@ interface GeoSystem extends AutoCloseable {
     /** Returns a connected client in this region. */
     Target connect(String region, GeoLoadSpec spec) throws IOException, InterruptedException;
 
+    /** Returns a client that shares no connection with those of {@link #connect}. */
+    default Target connectApart(String region, GeoLoadSpec spec) throws IOException, InterruptedException {
+        return connect(region, spec);
+    }
+
     /** Ends a node as {@code kill -9} does. */
     void kill(String region) throws InterruptedException;
 

@@ -20,7 +20,8 @@ final class LayoutOptions {
 
     @Option(
             names = "--early-commit",
-            description = "switch early commit on, and compare the results with the goals of fast writes")
+            description =
+                    "switch early commit on at any distance, and compare the results with the goals of fast writes")
     private boolean earlyCommit;
 
     @Option(

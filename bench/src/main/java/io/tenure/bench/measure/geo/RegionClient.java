@@ -94,12 +94,10 @@ final class RegionClient {
         return medians;
     }
 
-    /** Transfers leadership to this region. */
+    /** Transfers leadership to this region. Even if it leads already, that keeps latency from moving the leader. */
     void lead(String wanted) throws InterruptedException {
         try (TenureClient client = connect()) {
-            if (!leader(client).equals(wanted)) {
-                Await.until(() -> transferLeadership(client, wanted), () -> "a leader in " + wanted);
-            }
+            Await.until(() -> transferLeadership(client, wanted), () -> "a leader in " + wanted);
         }
     }
 
@@ -123,6 +121,12 @@ final class RegionClient {
         }
     }
 
+    String settledLeader() throws InterruptedException {
+        try (TenureClient client = connect()) {
+            return regions.get(SettledLeader.await(client));
+        }
+    }
+
     /** Records reads and writes during a fault. */
     ClientRecording watch(double opsPerSecond, Path file, double secondsMax) throws IOException, InterruptedException {
         try (Target target = TenureTarget.of(connect(), GeoLoadSpec.SET.reads())) {
@@ -141,14 +145,17 @@ final class RegionClient {
 
     /** Warms up and measures all loads. The clients of all regions do so at roughly the same time. */
     ClientResults load(double warmupSeconds, double seconds) throws IOException, InterruptedException {
-        warmUp(warmupSeconds + seconds);
         List<RegionFigures> figures = new ArrayList<>();
         Set<String> leaders = new LinkedHashSet<>();
-        for (GeoLoadSpec spec : GeoLoadSpec.TENURE) {
-            TenureClient client = connect();
-            try (Target target = TenureTarget.of(client, spec.reads())) {
+        // Early commit serves a client only once it has measured its round trips, so all loads share one.
+        try (TenureClient client = connect()) {
+            // The first window writes every key many times over, so that reads find something.
+            for (GeoLoadSpec spec : GeoPlan.WARMUP) {
+                new LoadRun(GeoPlan.of(spec), List.of(new SharedClient(client, spec))).run(0, warmupSeconds + seconds);
+            }
+            for (GeoLoadSpec spec : GeoLoadSpec.TENURE) {
                 leaders.add(leader(client));
-                LoadRun run = new LoadRun(GeoPlan.of(spec), List.of(target));
+                LoadRun run = new LoadRun(GeoPlan.of(spec), List.of(new SharedClient(client, spec)));
                 LoadReport report = run.run(warmupSeconds, seconds);
                 leaders.add(leader(client));
                 figures.add(RegionFigures.of(region, spec, report, run.firstError()));
@@ -179,15 +186,6 @@ final class RegionClient {
                 host(),
                 figures,
                 troubles);
-    }
-
-    /** The first window writes every key many times over, so that reads find something. */
-    private void warmUp(double windowSeconds) throws IOException, InterruptedException {
-        try (Target target = TenureTarget.of(connect(), GeoLoadSpec.SET.reads())) {
-            for (GeoLoadSpec spec : GeoPlan.WARMUP) {
-                new LoadRun(GeoPlan.of(spec), List.of(target)).run(0, windowSeconds);
-            }
-        }
     }
 
     static String host() {

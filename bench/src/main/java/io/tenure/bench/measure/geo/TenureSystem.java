@@ -40,13 +40,9 @@ final class TenureSystem implements GeoSystem {
 
     /** The settings that every report lists. */
     static final List<String> SETTINGS = List.of(
-            "profile geo, otherwise default settings except as listed; data is synced on a majority before"
-                    + " a write is acknowledged",
+            "default settings except as listed; data is synced on a majority before a write is acknowledged",
             "dump.txt on",
             SDK_CLIENTS);
-
-    /** The setting that adapts timeouts to the measured round trips. Append true or false. */
-    static final String ADAPTIVE = "adaptiveTiming: ";
 
     private static final String FORWARDING_CAVEAT =
             "A Redis port that forwards a read to the leader pays the round trip of the"
@@ -96,9 +92,6 @@ final class TenureSystem implements GeoSystem {
         this.holders = holders;
         regions = wan.matrix().regions();
         ports = new AllPorts(regions.size());
-        if (plan.settings().contains(ADAPTIVE + true)) {
-            chosen.add("timing fitted to the distances (adaptiveTiming)");
-        }
         quorumReads = plan.settings().contains(ClusterPlan.QUORUM_READS);
         if (quorumReads) {
             chosen.add("quorumReads");
@@ -218,6 +211,15 @@ final class TenureSystem implements GeoSystem {
         }
     }
 
+    /** Waits until the cluster has placed its leader, and returns that region. */
+    String awaitPlacement() throws InterruptedException {
+        try (TenureClient client = connectTo(cluster.addresses())) {
+            String region = regions.get(SettledLeader.await(client));
+            chosen.add("the cluster has placed its leader in " + region + " by itself");
+            return region;
+        }
+    }
+
     @Override
     public FastWrites fastWrites() {
         return fastWrites;
@@ -271,7 +273,7 @@ final class TenureSystem implements GeoSystem {
     @Override
     public List<GeoLoadSpec> specs() {
         if (etcdRoutes != null) {
-            return List.of(GeoLoadSpec.SET, quorumReads ? GeoLoadSpec.QUORUM_RANGE : GeoLoadSpec.DEFAULT_GET);
+            return List.of(GeoLoadSpec.SET, quorumReads ? GeoLoadSpec.QUORUM_RANGE : GeoLoadSpec.RANGE);
         }
         if (quorumReads) {
             return GeoLoadSpec.WITH_QUORUM_READS;
@@ -302,12 +304,10 @@ final class TenureSystem implements GeoSystem {
                     Await.TIMEOUT,
                     () -> hasFlappingLink(client.status()) ? null : region,
                     () -> "steady links. " + cluster.describe());
+            // Even a transfer to the present leader keeps latency from moving it during the measurement.
             Await.await(
                     Await.TIMEOUT,
-                    () -> leaderNow()
-                            .filter(region::equals)
-                            .or(() -> transferLeadership(client, region))
-                            .orElse(null),
+                    () -> transferLeadership(client, region).orElse(null),
                     () -> "a leader in " + region + ". " + cluster.describe());
         }
     }
@@ -344,13 +344,15 @@ final class TenureSystem implements GeoSystem {
                     () -> "an answer of the Redis port in " + region + ". " + cluster.describe());
             return redis;
         }
-        if (!fastWrites.inUse()) {
-            return TenureTarget.of(connectSdk(region), spec.reads());
-        }
         if (!sharedClients.containsKey(region)) {
             sharedClients.put(region, connectSdk(region));
         }
         return new SharedClient(sharedClients.get(region), spec);
+    }
+
+    @Override
+    public Target connectApart(String region, GeoLoadSpec spec) throws IOException, InterruptedException {
+        return etcdRoutes == null ? TenureTarget.of(connectSdk(region), spec.reads()) : connect(region, spec);
     }
 
     private TenureClient connectSdk(String region) throws IOException, InterruptedException {

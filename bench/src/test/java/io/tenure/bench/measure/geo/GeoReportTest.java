@@ -83,10 +83,11 @@ final class GeoReportTest {
         String page = GeoReport.of(results(), "geo.png").markdown();
         assertThat(page)
                 .contains(
+                        "| Clients in | Tenure SET | Tenure GET |",
                         "The largest difference is 0.0 ms.",
                         "| a | 1.0 (1.0) | 20.0 (20.0) | 30.0 (30.0) |",
                         "| SET | a | 100/s | 21.0 | 42.0 | 21.0 | 2.00 | 42.0 | 42.0 | 5 | 3 |",
-                        "| SET | c | 100/s | 50.0 | 42.0 | -8.0 | 0.84 | 42.0 | 42.0 | 5 | 3 |",
+                        "| SET | c | 100/s | 30.0 | 42.0 | 12.0 | 1.40 | 42.0 | 42.0 | 5 | 3 |",
                         "| crash: it ends | 1,234 / 567 | 1,234 / 567 | 1,234 / 567 | b | 9 |",
                         "| (before) | 12 / 12 |",
                         "- crash, a, writes: 3 not done, 0 of unknown outcome; the first: late\n",

@@ -37,7 +37,7 @@ final class TenureSystemIT {
             // A client that began its search for the leader at a random address would use the slow route in one of
             // three cases.
             for (int i = 0; i < 12; i++) {
-                try (Target client = system.connect("b", GeoLoadSpec.QUORUM_GET)) {
+                try (Target client = system.connectApart("b", GeoLoadSpec.QUORUM_GET)) {
                     Await.until(
                             "a read on the direct route",
                             Duration.ofSeconds(20),

@@ -23,6 +23,14 @@ public enum LowerBound {
             return trips.between(client, client) + (client.equals(leader) ? 0 : trips.between(client, leader));
         }
     },
+    /** A read through the nearest node's etcd or Redis port. The leader's own port needs a majority. */
+    THROUGH_PORT {
+        @Override
+        public double millis(RttTable trips, String client, String leader) {
+            return TO_NEAREST_AND_LEADER.millis(trips, client, leader)
+                    + (client.equals(leader) ? trips.toMajority(leader, trips.regions()) : 0);
+        }
+    },
     /** A read at the nearest node with {@code quorumReads}. One of three voters is a majority with the leader. */
     TO_NEAREST_AND_QUORUM {
         @Override
