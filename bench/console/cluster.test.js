@@ -102,7 +102,7 @@ describe("an open cluster", () => {
       await page.getByRole("region", { name: "Write latency" }).locator("canvas").waitFor();
       await openView(page, "Regions");
       await sees(page.getByRole("table", { name: "Round trips" }), /\d ms/);
-      await sees(page.getByRole("table", { name: "Layouts" }), "early commit");
+      await sees(page.getByRole("table", { name: "Layouts" }), "prefix leases");
       await click(page.getByRole("group", { name: "Leader" }), `Node ${(leader + 1) % 3}`);
       await sees(page, `kv transfer ${(leader + 1) % 3}`);
       await sees(page, "Write after");
@@ -778,7 +778,7 @@ describe("an open cluster", () => {
       await sees(page, `kv transfer ${dead}`);
       await cluster.kv("--timeout", "60s", "members", "remove", String(dead), "--yes");
       await page.getByRole("table", { name: "Round trips" }).getByText(`Node ${dead}`).first().waitFor({ state: "detached" });
-      await sees(page.getByRole("table", { name: "Layouts" }), "early commit");
+      await sees(page.getByRole("table", { name: "Layouts" }), "prefix leases");
       assert.equal(await page.locator("pre, [role=alert]").count(), 0);
     }, /status of 400 .*\/regions/);
   });

@@ -91,7 +91,7 @@ etcd:
 # placement:
 #   preferredRegion: us-east1      # This is an example. By default, no region is preferred.
 #   settleMillis: 10000
-#   byLatency: false
+#   byLatency: true                # This is an example. By default, it is on only across regions.
 #   byHealth: false
 
 # Limits for clients, replication and the disk (docs/configuration.md#limits-for-clients).

@@ -347,7 +347,7 @@ public record Settings(
                 + (preallocateLog ? ", preallocateLog" : "")
                 + (expiryGraceMillis > 0 ? ", expiry grace " + expiryGraceMillis + " ms" : "")
                 + "\n");
-        text.append(placement.summary(members)).append('\n');
+        text.append(placement.summary(members, profile)).append('\n');
         text.append(dump.summary())
                 .append(dump.enabled() && !dumpsValues ? ", without values" : "")
                 .append('\n');

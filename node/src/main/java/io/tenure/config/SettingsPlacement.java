@@ -10,11 +10,12 @@ import java.util.regex.Pattern;
  *
  * @param preferredRegion members in this region outrank all others, whatever their priority; null if it is not set
  * @param settleMillis how long a better leader must have been healthy before leadership moves to it
- * @param byLatency whether, among members of equal rank, leadership moves to one with clearly lower client latency
+ * @param byLatency whether, among members of equal rank, leadership moves to one with clearly lower client latency;
+ *     null if it is not set, see {@link #movesByLatency}
  * @param byHealth whether leadership moves away from a member with cut or bad links, or with a slow disk
  */
 public record SettingsPlacement(
-        String preferredRegion, int settleMillis, boolean byLatency, ByTiming<Boolean> byHealth) {
+        String preferredRegion, int settleMillis, Boolean byLatency, ByTiming<Boolean> byHealth) {
     static final Pattern REGION = ConfigurationText.REGION;
     static final String REGION_ALLOWED = "1..64 letters, digits, dots, dashes, underscores";
     static final int PRIORITY_MAX = ConfigurationText.PRIORITY_MAX;
@@ -48,8 +49,17 @@ public record SettingsPlacement(
                         Math.max(SETTLE_MILLIS, electionTimeoutMaxMillis),
                         electionTimeoutMaxMillis,
                         SETTLE_MILLIS_MAX),
-                section.bool("byLatency", false),
+                section.has("byLatency") ? section.bool("byLatency", false) : null,
                 ByTiming.read(profile, each -> section.bool("byHealth", each == Settings.Profile.GEO)));
+    }
+
+    public boolean movesByLatency(boolean hasGeoTiming) {
+        return byLatency == null ? hasGeoTiming : byLatency;
+    }
+
+    /** Whether a leader that latency or an operator has chosen stays for a while. Asking for latency turns that off. */
+    public boolean holdsLeader() {
+        return byLatency == null;
     }
 
     /** Returns a member's rank. A higher rank is preferred as the leader. */
@@ -58,7 +68,8 @@ public record SettingsPlacement(
         return priority + (preferred ? PRIORITY_MAX + 1 : 0);
     }
 
-    String summary(List<Member> members) {
+    String summary(List<Member> members, Settings.Profile profile) {
+        ByTiming<Boolean> near = ByTiming.read(profile, each -> movesByLatency(each == Settings.Profile.GEO));
         boolean ranked = members.stream()
                         .mapToInt(member -> rank(member.region(), member.priority()))
                         .distinct()
@@ -66,11 +77,12 @@ public record SettingsPlacement(
                 > 1;
         String wanted = preferredRegion != null ? "in " + preferredRegion : "of the highest priority";
         String leaves = "leaves a member with cut or bad links or a slow disk" + byHealth.condition();
-        if (!ranked && !byLatency) {
+        if (!ranked && !near.geo()) {
             return byHealth.geo() ? "leadership " + leaves : "leadership is not moved automatically";
         }
-        return "leadership returns to a member " + (ranked ? wanted : "") + (ranked && byLatency ? ", " : "")
-                + (byLatency ? "near the clients" : "") + " that has been healthy for " + settleMillis + " ms"
+        String nearby = near.lan() ? "near the clients" : "near the clients (with the timing of geo)";
+        return "leadership returns to a member " + (ranked ? wanted : "") + (ranked && near.geo() ? ", " : "")
+                + (near.geo() ? nearby : "") + " that has been healthy for " + settleMillis + " ms"
                 + (byHealth.geo() ? ", and " + leaves : "");
     }
 }

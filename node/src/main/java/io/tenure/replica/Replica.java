@@ -273,6 +273,9 @@ public final class Replica {
         metrics.put(NamedNumbers.KEPT_KEYS, store::keptKeyCount);
         metrics.put(NamedNumbers.KEYS, store::keyCount);
         metrics.put(NamedNumbers.PROFILE_OF + settings.profile().name().toLowerCase(Locale.ROOT), () -> 1);
+        for (String name : SettingsReport.numberNames(settings)) {
+            metrics.put(name, () -> published.members().current().isVoter(identity.nodeId()) ? 1 : 0);
+        }
         metrics.put(NamedNumbers.QUORUM_READS, () -> published.quorumReads() ? 1 : 0);
         metrics.put(NamedNumbers.READ_LEASE, () -> published.members().current().isHolder(identity.nodeId()) ? 1 : 0);
         metrics.put(NamedNumbers.REFUSED, () -> known.quarantine().cause().isPresent() ? 1 : 0);

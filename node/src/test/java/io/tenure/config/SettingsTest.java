@@ -231,7 +231,7 @@ final class SettingsTest {
                                 + "clock drift up to 0.1, no strictLease",
                         "threading shared, ioThreads " + SettingsIoThreads.defaultCount()
                                 + ", log level info, earlyCommit with the timing of geo",
-                        "leadership leaves a member with cut or bad links or a slow disk with the timing of geo",
+                        "leadership returns to a member near the clients (with the timing of geo) that has been healthy for 10000 ms, and leaves a member with cut or bad links or a slow disk with the timing of geo",
                         "dump.txt with up to 2000 lines per second about entries and"
                                 + " requests, rotated at 64 MiB, 2 older files kept",
                         "a snapshot every 128 MiB of log (more with large values), 64 MiB of log kept below it, written and sent at up to 64 MiB "
@@ -305,7 +305,7 @@ final class SettingsTest {
     @Test
     void theExampleSettingsFileShowsTheRealDefaults() throws IOException {
         String text = Files.readString(LOCAL.resolve("node0.yaml"));
-        List<String> placement = List.of("settleMillis", "byLatency", "byHealth"); // a preferred region has no default
+        List<String> placement = List.of("settleMillis", "byHealth"); // The other two have no default value.
         List<String> keys = Stream.of(
                         SettingsKeys.TOP,
                         SettingsKeys.LIMITS,

@@ -53,8 +53,7 @@ final class ReadLeasesTest {
                     "an estimate",
                     () -> KvRun.of(cluster.client(), "placement")
                             .out()
-                            .matches(
-                                    "(?s).*READ LEASE.*\n" + holder + " +on +\\d.*\nearly commit +all +\\d+ / \\d+.*"));
+                            .matches("(?s).*READ LEASE.*\n" + holder + " +on +\\d.*\nread leases +all +\\d+ / \\d+.*"));
 
             assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "off")
                             .exitCode())

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Leak detection slows the simulator down, and other tests already look for leaks. */
-final class NoLeakDetection implements BeforeAllCallback, AfterAllCallback {
+public final class NoLeakDetection implements BeforeAllCallback, AfterAllCallback {
     private final ResourceLeakDetector.Level before = ResourceLeakDetector.getLevel();
 
     @Override

@@ -62,6 +62,7 @@ public final class HealthFindings {
         }
         ids.forEach(id -> found.addAll(ofFullPorts(id)));
         found.addAll(ofQuorumReads(ids));
+        found.addAll(SharedSettings.disagreements(ids, numbers));
         return found;
     }
 

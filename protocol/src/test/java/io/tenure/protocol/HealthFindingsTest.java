@@ -60,6 +60,29 @@ final class HealthFindingsTest {
                         "only some members have quorumReads: it is off on node 2, so reads still rely on clocks");
     }
 
+    @Test
+    void votersWhoseSettingsDisagreeAreNamed() {
+        report(0, SharedSettings.EARLY_COMMIT.numberName("true"), 1);
+        report(1, SharedSettings.EARLY_COMMIT.numberName("true"), 1);
+        report(2, "keys", 5);
+        assertThat(findings()).as("version 0.11.0").isEmpty();
+
+        report(2, SharedSettings.EARLY_COMMIT.numberName("false"), 0);
+        assertThat(findings()).as("a learner").isEmpty();
+
+        report(2, SharedSettings.EARLY_COMMIT.numberName("false"), 1);
+        assertThat(findings())
+                .containsExactly(
+                        "the voters' settings disagree on earlyCommit: node 2 has false; node 0 and node 1 have true");
+
+        report(0, SharedSettings.TIMING.numberName("profile geo"), 1);
+        report(2, SharedSettings.TIMING.numberName("profile lan"), 1);
+        assertThat(findings())
+                .as("early commit follows the timing")
+                .containsExactly(
+                        "the voters' settings disagree on timing: node 0 has profile geo; node 2 has profile lan");
+    }
+
     private void report(int node, String name, long value) {
         numbers.computeIfAbsent(node, id -> new HashMap<>(Map.of("diskSlow", 0L)))
                 .put(name, value);

@@ -45,12 +45,32 @@ record ClusterHealth(
         }
         int more = extraReach(rival, leader, voters);
         if (more == 0 && isHealthy(rival) != isHealthy(leader)) {
-            return isHealthy(rival) ? Standing.HEALTHIER : Standing.WORSE;
+            return isHealthy(leader)
+                    ? Standing.WORSE
+                    : isOnlyLuckier(rival, leader) ? Standing.EQUAL : Standing.HEALTHIER;
         }
         if (more == 0) {
             more = extraReach(rival, leader, learners);
         }
         return more > 0 ? Standing.REACHES_MORE : more < 0 ? Standing.WORSE : Standing.EQUAL;
+    }
+
+    /**
+     * Whether the leader's only fault is packet loss, and the rival's majority loses packets too. If all links lose a
+     * few, each turns bad now and then, and leadership would wander without helping anybody.
+     */
+    private boolean isOnlyLuckier(int rival, int leader) {
+        List<Integer> lossless = voters.stream()
+                .filter(each -> !seesLoss(rival, each) && !seesLoss(each, rival))
+                .toList();
+        long usable = voters.stream()
+                .filter(each -> link(leader, each).isGood() || link(leader, each) == LinkState.BAD)
+                .count();
+        return usable > voters.size() / 2 && !hasSlowDisk(leader) && !hasGoodMajority(rival, lossless);
+    }
+
+    private boolean seesLoss(int from, int to) {
+        return reports.containsKey(from) && reports.get(from).lossyPeers().contains(to);
     }
 
     /**

@@ -179,6 +179,11 @@ public final class HealthMonitor {
 
     private HealthReport ownReport(long now, Raft raft, Majority majority) {
         return new HealthReport(
-                pings.links(now), fsyncs.reportedNanos(now), raft.couldLead(), pings.explainsDelay(now), majority);
+                pings.links(now),
+                pings.lossyPeers(),
+                fsyncs.reportedNanos(now),
+                raft.couldLead(),
+                pings.explainsDelay(now),
+                majority);
     }
 }

@@ -44,14 +44,12 @@ final class LayoutForecasts {
                 earlyCommit,
                 members.idsOf(Member::holdsReadLease),
                 Layout.holdersOfAllKeys(members));
-        table.add("default", voters, false, none, none);
-        table.add("early commit", voters, true, none, none);
+        table.add("default", voters, earlyCommit, none, none);
         if (quorumReads) {
             return List.copyOf(table.forecasts); // The other layouts need read leases.
         }
-        table.add("read leases", voters, false, all, all);
-        table.add("read leases, early commit", voters, true, all, all);
-        table.add("prefix leases, early commit", voters, true, all, none);
+        table.add("read leases", voters, earlyCommit, all, all);
+        table.add("prefix leases", voters, earlyCommit, all, none);
         // Voters in the leader's region add no network time, so the leader stands for all of them.
         table.add("local voters, far learners", List.of(leader), false, all, none);
         return List.copyOf(table.forecasts);

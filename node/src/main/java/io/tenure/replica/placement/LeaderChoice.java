@@ -27,9 +27,9 @@ public final class LeaderChoice {
 
     /**
      * A member counts as faster only if it would reduce client latency to at most this fraction of the latency with the
-     * current leader.
+     * current leader. It is close to 1, because the clients that would gain wait longest, and therefore send least.
      */
-    private static final double FASTER_SHARE = 0.9;
+    private static final double FASTER_SHARE = 0.95;
     /** A member counts as faster only if it would also save at least this much time. */
     private static final double FASTER_NANOS = 5_000_000;
 

@@ -100,7 +100,7 @@ public final class LeaderPlacement {
     }
 
     private boolean usesLatency(Raft raft) {
-        return wanted.byLatency();
+        return wanted.movesByLatency(raft.hasGeoTiming());
     }
 
     /** Call it after the core has processed each input. */
@@ -108,9 +108,8 @@ public final class LeaderPlacement {
         hold.onStep(now, input, raft.currentTerm());
     }
 
-    /** A file that asks for {@code byLatency} has no holds. */
     private long holdNanos(long now, Raft raft) {
-        return wanted.byLatency() ? 0 : hold.leftNanos(now, raft.currentTerm());
+        return wanted.holdsLeader() ? hold.leftNanos(now, raft.currentTerm()) : 0;
     }
 
     /**

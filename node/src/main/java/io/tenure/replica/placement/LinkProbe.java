@@ -21,6 +21,8 @@ final class LinkProbe {
     private static final int LAST_TWENTY = (1 << 20) - 1;
     private static final int LATE_TO_BE_BAD = 3;
     private static final int PUNCTUAL_TO_RECOVER = 30;
+    /** At 2% packet loss, both ends of a link almost never have so many punctual pongs in a row. */
+    private static final int PUNCTUAL_TO_BE_LOSSLESS = 180;
 
     /** Outages add up until the link has stayed up for this long. Two cuts or four short outages make it flapping. */
     private static final long STEADY_NANOS = 30_000_000_000L;
@@ -67,6 +69,7 @@ final class LinkProbe {
     private int punctual;
     private boolean isSuspicious;
     private boolean isBad;
+    private boolean isLossy;
     private long steadyAtNanos;
     private int outages;
     /** Whether the last outage was long enough to be a cut. */
@@ -148,6 +151,8 @@ final class LinkProbe {
                 onPunctual();
             } else {
                 onLate(now, pingedNanos, counts && !isBusy);
+                // TCP only delays a ping. One that is missing shows a restart or a cut, and says nothing about loss.
+                isLossy |= counts && !isBusy && number == answered + 1 && !isSilent(now);
             }
         }
         answered = number;
@@ -182,9 +187,10 @@ final class LinkProbe {
 
     private void onPunctual() {
         latePongs = (latePongs << 1) & LAST_TWENTY;
-        punctual = Math.min(punctual + 1, PUNCTUAL_TO_RECOVER);
+        punctual = Math.min(punctual + 1, PUNCTUAL_TO_BE_LOSSLESS);
         isSuspicious &= latePongs != 0;
         isBad &= punctual < PUNCTUAL_TO_RECOVER;
+        isLossy &= punctual < PUNCTUAL_TO_BE_LOSSLESS;
     }
 
     private void onLate(long now, long pingedNanos, boolean counts) {
@@ -229,6 +235,11 @@ final class LinkProbe {
         if (other.wasCut && !other.isFlapping && Math.abs(steadyAtNanos - other.steadyAtNanos) <= SILENCE_NANOS_MAX) {
             isFlapping = false;
         }
+    }
+
+    /** Whether a pong has recently been late, which need not make the link bad. */
+    boolean isLossy() {
+        return isLossy;
     }
 
     LinkLoad load() {

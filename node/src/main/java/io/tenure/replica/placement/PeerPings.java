@@ -13,9 +13,11 @@ import io.tenure.stage.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -164,6 +166,12 @@ final class PeerPings {
         SortedMap<Integer, LinkState> links = new TreeMap<>();
         probes.forEach((peer, probe) -> links.computeIfAbsent(peer, id -> probe.state(now)));
         return links;
+    }
+
+    Set<Integer> lossyPeers() {
+        return probes.keySet().stream()
+                .filter(peer -> probes.get(peer).isLossy())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     LinkLoad loadOf(int peer) {

@@ -22,7 +22,9 @@ import io.tenure.raft.PeerMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The part of {@link PeerCodec} for follower reads, and for pings, which use the same frames. */
 final class ReadIndexCodec {
@@ -60,6 +62,7 @@ final class ReadIndexCodec {
         report.links()
                 .forEach((peer, state) -> health.addLinks(PeerHealth.Link.newBuilder()
                         .setNodeId(peer)
+                        .setIsLossy(report.lossyPeers().contains(peer))
                         .setState(PeerHealth.Link.State.valueOf(state.name()))));
         if (report.fsyncNanos() != HealthReport.UNKNOWN) {
             health.setFsyncMicros(report.fsyncNanos() / NANOS_PER_MICRO);
@@ -74,7 +77,11 @@ final class ReadIndexCodec {
         }
         atLeast(what, "fsync_micros", health.getFsyncMicros(), 0);
         Map<Integer, LinkState> links = new TreeMap<>();
+        Set<Integer> lossyPeers = new TreeSet<>();
         for (PeerHealth.Link link : health.getLinksList()) {
+            if (link.getIsLossy()) {
+                lossyPeers.add(link.getNodeId());
+            }
             // Skip link states that only a later version knows.
             if (link.getState() != PeerHealth.Link.State.UNRECOGNIZED) {
                 links.put(link.getNodeId(), LinkState.valueOf(link.getState().name()));
@@ -83,6 +90,7 @@ final class ReadIndexCodec {
         long nanos = Math.min(health.getFsyncMicros(), Limits.ROUND_TRIP_MICROS_MAX) * NANOS_PER_MICRO;
         return new HealthReport(
                 links,
+                lossyPeers,
                 health.hasFsyncMicros() ? nanos : HealthReport.UNKNOWN,
                 health.getMayLead(),
                 health.getExplainsDelay(),

@@ -9,6 +9,7 @@ import io.tenure.replica.placement.ClusterHealth.Standing;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +26,9 @@ final class HealthChoiceTest {
 
     HealthChoiceTest() {
         for (int node = 0; node < 4; node++) {
-            reports.put(node, new HealthReport(new HashMap<>(), 1_000_000, true, false, HealthReport.Majority.NONE));
+            reports.put(
+                    node,
+                    new HealthReport(new HashMap<>(), Set.of(), 1_000_000, true, false, HealthReport.Majority.NONE));
             for (int peer = 0; peer < 4; peer++) {
                 link(node, peer, LinkState.GOOD);
             }
@@ -57,6 +60,22 @@ final class HealthChoiceTest {
         assertThat(health.isHealthy(0)).isTrue();
         link(2, 0, LinkState.BAD);
         assertThat(health.isHealthy(0)).isFalse();
+    }
+
+    @Test
+    void aRivalWhoseLinksLosePacketsTooIsNoEscapeFromBadLinks() {
+        link(0, 1, LinkState.BAD);
+        link(0, 2, LinkState.BAD);
+        assertThat(health.compare(1, 0)).isEqualTo(Standing.HEALTHIER);
+
+        reports.put(
+                2,
+                new HealthReport(
+                        reports.get(2).links(), Set.of(1), 1_000_000, true, false, HealthReport.Majority.NONE));
+        assertThat(health.compare(1, 0)).isEqualTo(Standing.EQUAL);
+
+        fsync(0, 500);
+        assertThat(health.compare(1, 0)).as("from a slow disk").isEqualTo(Standing.HEALTHIER);
     }
 
     @Test
@@ -125,7 +144,7 @@ final class HealthChoiceTest {
         link(1, 2, LinkState.BAD);
         assertThat(List.of(choose(0), choose(5), choose(6), choose(7))).containsOnly(NOBODY);
         link(1, 2, LinkState.GOOD);
-        reports.put(2, new HealthReport(reports.get(2).links(), 0, false, false, HealthReport.Majority.NONE));
+        reports.put(2, new HealthReport(reports.get(2).links(), Set.of(), 0, false, false, HealthReport.Majority.NONE));
         assertThat(choose(8)).isEqualTo(NOBODY);
     }
 
@@ -135,7 +154,7 @@ final class HealthChoiceTest {
         link(0, 2, LinkState.CUT);
         reports.remove(2);
         assertThat(List.of(choose(0), choose(20))).containsOnly(NOBODY);
-        reports.put(1, new HealthReport(reports.get(1).links(), 0, true, false, HealthReport.Majority.FAST));
+        reports.put(1, new HealthReport(reports.get(1).links(), Set.of(), 0, true, false, HealthReport.Majority.FAST));
         assertThat(choose(21)).isEqualTo(1);
     }
 
@@ -164,6 +183,11 @@ final class HealthChoiceTest {
         reports.put(
                 node,
                 new HealthReport(
-                        reports.get(node).links(), millis * 1_000_000, true, false, HealthReport.Majority.NONE));
+                        reports.get(node).links(),
+                        Set.of(),
+                        millis * 1_000_000,
+                        true,
+                        false,
+                        HealthReport.Majority.NONE));
     }
 }

@@ -32,12 +32,10 @@ final class LayoutTest {
                 .map(LayoutTest::text)
                 .containsExactly(
                         "current, all: [0/93, 0/93, 155/248], wait 93",
-                        "default, all: [0/93, 93/186, 155/248], wait 0",
-                        "early commit, all: [0/93, 93/93, 155/155], wait 93",
-                        "read leases, all: [0/155, 0/248, 0/311], wait 0",
-                        "read leases, early commit, all: [0/155, 0/248, 0/248], wait 155",
-                        "prefix leases, early commit, leased: [0/155, 0/248, 0/248], wait 155",
-                        "prefix leases, early commit, other: [0/93, 93/93, 155/155], wait 93",
+                        "default, all: [0/93, 93/93, 155/155], wait 93",
+                        "read leases, all: [0/155, 0/248, 0/248], wait 155",
+                        "prefix leases, leased: [0/155, 0/248, 0/248], wait 155",
+                        "prefix leases, other: [0/93, 93/93, 155/155], wait 93",
                         "local voters, far learners, leased: [0/155, 0/248, 0/311], wait 0",
                         "local voters, far learners, other: [0/0, 93/93, 155/155], wait 0");
     }
@@ -46,7 +44,7 @@ final class LayoutTest {
     void quorumReadsWaitForAMajorityExceptAtOneOfThreeVoters() {
         assertThat(LayoutForecasts.of(Configuration.ofVoters(THREE), GCP3, 0, false, true))
                 .map(LayoutTest::text)
-                .hasSize(3)
+                .hasSize(2)
                 .startsWith("current, all: [93/93, 93/186, 155/248], wait 0");
         assertThat(millis(new Layout(GCP5, FIVE, 1, List.of(2), false, true).readNanos(2)))
                 .isEqualTo(70);

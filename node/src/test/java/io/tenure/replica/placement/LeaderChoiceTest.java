@@ -76,8 +76,8 @@ final class LeaderChoiceTest {
 
     @Test
     void amongEqualRanksAClearlyLowerLatencyWins() {
-        assertThat(chosenByWait(200, 181)).isEqualTo(LeaderChoice.NOBODY);
-        assertThat(chosenByWait(200, 179)).isEqualTo(1);
+        assertThat(chosenByWait(200, 191)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(chosenByWait(200, 189)).isEqualTo(1);
         assertThat(chosenByWait(10, 5.1)).as("less than 5 ms").isEqualTo(LeaderChoice.NOBODY);
         assertThat(chosenByWait(10, 4.9)).isEqualTo(1);
         assertThat(chosenByWait(UNKNOWN, 1)).isEqualTo(LeaderChoice.NOBODY);

@@ -12,6 +12,7 @@ import io.tenure.client.security.Credentials;
 import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.protocol.tls.TestCertificates;
@@ -35,6 +36,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -273,6 +276,40 @@ final class JoinerTest {
             assertThat(heir.region()).isEqualTo(region);
             assertThat(heir.priority()).isEqualTo(priority);
         });
+    }
+
+    @Test
+    void aReplacementFromTheShortFileBehavesLikeTheOthersAndIsNamedByHealth() throws Exception {
+        moreSettings = "profile: geo\n";
+        startAutomatically(0, 1, 2);
+        assertThat(KvRun.of(client, "members", "update", "0", "--region", "eu", "--priority", "7")
+                        .exitCode())
+                .isZero();
+        assertThat(KvRun.of(client, "health").err()).doesNotContain("disagree");
+        running.remove(0).close();
+
+        moreSettings = "";
+        Joiner joiner =
+                new Joiner(new FileDisk(), settings(3, "test"), new Joiner.Options(clients(3), List.of(0), false));
+        Settings settings = joiner.register();
+        running.put(3, TenureNode.start(settings));
+        joiner.promote(settings);
+
+        assertThat(client.members().getLast())
+                .extracting(Member::id, Member::region, Member::priority)
+                .containsExactly(3, "eu", 7);
+        Await.until(
+                "the timing of geo on node 3",
+                () -> client.status().nodes().stream()
+                        .filter(node -> node.id().equals(OptionalInt.of(3)))
+                        .flatMap(node -> node.report().stream())
+                        .anyMatch(report ->
+                                NamedNumbers.profileInForce(report.numbers()).equals(Optional.of("geo"))));
+        KvRun health = KvRun.of(client, "health", "--all");
+        assertThat(health.exitCode()).as(health.err()).isZero();
+        assertThat(health.err())
+                .contains(
+                        "the voters' settings disagree on timing: node 3 has profile auto; node 1 and node 2 have profile geo");
     }
 
     @Test

@@ -290,6 +290,15 @@ public enum Script {
     /** Leadership goes where clients wait least, and stays there. */
     LEADER_IS_FAR_AWAY(PlacementScripts::remoteWorld, PlacementScripts::farAway),
 
+    /** With no settings, etcd's clients get the latencies of a central leader within 45 s. */
+    LEADER_FINDS_THE_CENTER(() -> CenterScripts.world(0).withEtcd(), CenterScripts::findsTheCenter),
+    /** Latency does not undo an operator's transfer. */
+    OPERATOR_CHOOSES_THE_LEADER(() -> CenterScripts.world(0), CenterScripts::operatorChooses),
+    /** It does if the settings ask for it. */
+    LATENCY_OVERRULES_THE_OPERATOR(CenterScripts::worldThatAsksForLatency, CenterScripts::hasNoHolds),
+    /** Latency chooses no node of version 0.11.0. */
+    CENTER_RUNS_THE_OLD_VERSION(() -> CenterScripts.world(0), CenterScripts::centerIsOld),
+
     /** Leadership moves to the voter that reaches everyone, and returns only after the cut link has recovered. */
     LEADER_HAS_A_CUT_LINK(HealthScripts::threeVoters, HealthScripts::cutLink),
     /** The leader cannot send to one follower, but receives from it. */

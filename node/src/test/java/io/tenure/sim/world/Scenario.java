@@ -125,6 +125,8 @@ public final class Scenario {
      */
     public boolean earlyCommit;
 
+    private boolean statesEarlyCommit = true;
+
     /** Whether early commit and read leases for prefixes are used for certain, rather than by chance. */
     public boolean geoWrites;
 
@@ -556,6 +558,15 @@ public final class Scenario {
         return this;
     }
 
+    /**
+     * Leaves early commit and placement to their defaults, except for these settings of the group {@code placement}.
+     */
+    public Scenario withPlacement(String settings) {
+        statesEarlyCommit = false;
+        placement = settings;
+        return this;
+    }
+
     /** Moves leadership away from a node with bad links or a slow disk. */
     public Scenario byHealth() {
         placement += ", byHealth: true";
@@ -723,7 +734,9 @@ public final class Scenario {
         boolean isStrict = own.strictLease() && !geoWrites;
         text.append("\nstrictLease: ").append(isStrict);
         text.append("\nquorumReads: ").append(hasQuorumReads(node, boots));
-        text.append("\nearlyCommit: ").append(earlyCommit && !isStrict);
+        if (statesEarlyCommit) {
+            text.append("\nearlyCommit: ").append(earlyCommit && !isStrict);
+        }
         text.append("\nexpiryGraceMillis: ").append(expiryGraceMillis);
         text.append("\nclockDriftMax: ").append(own.clockDriftMax());
         text.append("\nlimits: {").append(own.limits()).append("}");

@@ -156,6 +156,19 @@ public final class SimEtcdClients {
         }
     }
 
+    /** Sends a Put or a linearizable Range to a node's port. {@code then} learns whether it has succeeded. */
+    public void callAt(int node, boolean writes, Consumer<Boolean> then) {
+        ByteString key = KEYS.getFirst();
+        Message request = writes
+                ? PutRequest.newBuilder().setKey(key).setValue(drawValue()).build()
+                : RangeRequest.newBuilder().setKey(key).build();
+        send(
+                world.process(node).etcdPort(),
+                METHODS.get(request.getClass()),
+                request,
+                reply -> then.accept(!reply.isError()));
+    }
+
     private void keepCalling() {
         if (!isFinished) {
             world.timeline().in(random.nextLong(pauseNanosMax), this::keepCalling);

@@ -212,6 +212,7 @@ final class SimEtcdPort implements StandInNode {
 
     @Override
     public void set(Caller caller, ByteString key, ByteString value, int timeoutMillis, Consumer<Result> then) {
+        replica.gateway().portRequests().onWrite();
         List<WriteId> ids = writeIdsOf(caller);
         forward(
                 caller,
@@ -222,6 +223,7 @@ final class SimEtcdPort implements StandInNode {
 
     @Override
     public void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then) {
+        replica.gateway().portRequests().onWrite();
         List<WriteId> ids = writeIdsOf(caller);
         forward(
                 caller,
@@ -253,6 +255,9 @@ final class SimEtcdPort implements StandInNode {
 
     @Override
     public void readSpan(Caller caller, ClientRequest request, int timeoutMillis, Consumer<Result> then) {
+        if (request.hasScan()) {
+            replica.gateway().portRequests().onRead();
+        }
         forward(caller, timeoutMillis, then, deadline -> forwarder.logic().readSpan(world.now(), request, deadline));
     }
 

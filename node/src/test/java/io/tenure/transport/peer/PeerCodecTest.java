@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -122,7 +123,8 @@ class PeerCodecTest {
                 new Pong(
                         1,
                         List.of(new Pong.RoundTrip(2, 35_000_000)),
-                        new HealthReport(Map.of(), HealthReport.UNKNOWN, false, true, HealthReport.Majority.SLOW),
+                        new HealthReport(
+                                Map.of(), Set.of(), HealthReport.UNKNOWN, false, true, HealthReport.Majority.SLOW),
                         new PortLoad(7, 9),
                         true),
                 new Pong(
@@ -140,6 +142,7 @@ class PeerCodecTest {
                                         LinkState.FLAPPING,
                                         5,
                                         LinkState.CUT),
+                                Set.of(0, 3),
                                 500_000_000,
                                 true,
                                 false,

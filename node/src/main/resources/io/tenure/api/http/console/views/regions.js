@@ -82,7 +82,7 @@ function Candidates({ regions: { members, placement, current } }) {
     return html`<${Panel} title="Each member as leader">${current ? waiting : html`<${NeedsLeader} />`}<//>`;
   }
   const load = placement.reads + placement.writes > 0
-    ? "your clients' recent requests, by the round trips that they report. Short-lived clients such as kv overstate them"
+    ? "your clients' recent requests, and 100 more that are spread evenly over the voters"
     : "equal load near each member";
   return html`
     <${Panel} title="Each member as leader" about="The mean latency for ${load}.">
@@ -119,7 +119,7 @@ function Layouts({ regions: { members, placement } }) {
     return html`<td class="number">${near ? `${cost(near.readMillis)} / ${cost(near.writeMillis)}` : UNKNOWN}</td>`;
   }
   return html`
-    <${Panel} title="Layouts" about="Read / write latency next to each member. The read wait applies at the leader, to a key that is being written.">
+    <${Panel} title="Layouts" about="Read / write latency of the SDK next to each member. The read wait applies at the leader, to a key that is being written.">
       <${Table} label="Layouts">
         <thead>
           <tr>
@@ -164,7 +164,7 @@ function Costs({ regions: { members, current, requested }, setup, onChoose }) {
   return html`
     <${Panel}
       title=${title}
-      about="The latency for a client next to each member. Try another leader or other read leases for all keys; this changes nothing in the cluster."
+      about="The latency for an SDK client next to each member. Try another leader or other read leases for all keys; this changes nothing in the cluster."
       actions=${setup && html`<button class="small" onClick=${() => onChoose(undefined)}>Reset</button>`}
     >
       <div class="controls">
