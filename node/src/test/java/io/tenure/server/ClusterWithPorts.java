@@ -235,7 +235,8 @@ public class ClusterWithPorts implements AutoCloseable {
                 .flatMap(each -> IntStream.of(peerPort(each), clientPort(each)))
                 .boxed()
                 .toList();
-        String redis = (redisSettings.contains("timeoutMillis") ? "" : "timeoutMillis: 4000, ") + redisSettings;
+        boolean hasTimeout = redisSettings.contains("timeoutMillis") || moreSettings.contains("profile: auto");
+        String redis = (hasTimeout ? "" : "timeoutMillis: 4000, ") + redisSettings;
         String more = """
                 redis: {port: %d, clusterPort: %d, readOnlyStalenessMillis: 60000, %s}
                 http: {port: %d}

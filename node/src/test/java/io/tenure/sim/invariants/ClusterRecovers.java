@@ -27,6 +27,8 @@ public final class ClusterRecovers {
     private static final long STATE_BYTES_MAX = 16 << 10;
 
     private final World world;
+    private long seenElectionMillis;
+    private long seenLeaseMillis;
 
     public ClusterRecovers(World world) {
         this.world = world;
@@ -48,7 +50,12 @@ public final class ClusterRecovers {
     public long awaitProgress(BooleanSupplier isWritten) {
         long healed = world.now();
         long leaderNanos = leaderNanosMax();
-        if (!world.runUntil(this::isLed, leaderNanos)) {
+        while (!isLed() && world.now() - healed < leaderNanos) {
+            world.runUntil(this::isLed, 1);
+            // The timing may change meanwhile.
+            leaderNanos = world.scenario().choosesTiming ? Math.max(leaderNanos, leaderNanosMax()) : leaderNanos;
+        }
+        if (!isLed()) {
             throw new Violation(
                     "LeadsInTime",
                     "no leader had a lease and an own entry committed " + leaderNanos / MILLI
@@ -99,27 +106,28 @@ public final class ClusterRecovers {
         return (long) ((2 * electionNanos + leaseNanos) / (1 - drift)) + 6 * roundTripNanos;
     }
 
-    /**
-     * Returns the longest election timeout. An adaptive timeout is doubled, because late replies may still raise it.
-     */
+    /** Returns the longest election timeout. Of chosen timings, only those count that were in force meanwhile. */
     private long electionMillisMax() {
-        long max = world.scenario().electionMillisMax;
-        for (SimNode node : members()) {
-            max = node.isAlive() ? Math.max(max, 2 * node.raft.timing().electionTimeoutMaxNanos() / MILLI) : max;
+        if (!world.scenario().choosesTiming) {
+            return world.scenario().electionMillisMax;
         }
-        return world.scenario().isAdaptive() ? max : world.scenario().electionMillisMax;
+        for (SimNode node : members()) {
+            seenElectionMillis = Math.max(seenElectionMillis, node.timings.electionNanosMax(world.now()) / MILLI);
+        }
+        return seenElectionMillis;
     }
 
     private long leaseMillisMax() {
-        long max = 0;
+        if (!world.scenario().choosesTiming || !isWhole()) {
+            return world.scenario().leaseMillisMax();
+        }
         for (SimNode node : members()) {
-            max = node.isAlive() ? Math.max(max, 2 * node.raft.timing().leaseMillis()) : max;
-            if (node.isAlive() && world.scenario().overlapsLeases()) {
-                // A jump makes round trips seem long. The lease that was fitted to them is waited out after a restart.
-                max = Math.max(max, node.raft.leasePromisedMillisMax());
+            if (node.isAlive()) {
+                long millis = Math.max(node.raft.timing().leaseMillis(), node.raft.leasePromisedMillisMax());
+                seenLeaseMillis = Math.max(seenLeaseMillis, millis);
             }
         }
-        return world.scenario().isAdaptive() ? max : world.scenario().leaseMillisMax();
+        return seenLeaseMillis;
     }
 
     /** Whether every member runs, and none is repairing its files or rejoining. */

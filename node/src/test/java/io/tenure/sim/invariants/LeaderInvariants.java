@@ -3,6 +3,7 @@ package io.tenure.sim.invariants;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Message;
 import io.tenure.raft.Role;
+import io.tenure.raft.Timing;
 import io.tenure.raft.lease.Lease;
 import io.tenure.sim.world.PeerMessages;
 import io.tenure.sim.world.Scenario;
@@ -119,7 +120,8 @@ final class LeaderInvariants {
      * A leader steps down if no majority has replied for one lease length plus one heartbeat, on its own clock. With
      * fast failover, the minimum election timeout replaces the lease length. It may wait one maximum election timeout
      * for its first lease. With fast failover, a node that has lost its lease and stepped down within the last 50 such
-     * timeouts may wait for three of them, until each voter has replied once.
+     * timeouts may wait for three of them, until each voter has replied once. Replies from before a change to a shorter
+     * timing count as long as they did before.
      */
     static final class LeaderStepsDown extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
@@ -131,6 +133,9 @@ final class LeaderInvariants {
         private final long[] patientUntil;
         private final long[] leasedAt;
         private final long[][] answered;
+        private final long[] allowedNanos;
+        private final long[] earlierNanos;
+        private final long[] shortenedAt;
 
         LeaderStepsDown(int nodes) {
             this.ledTerm = new long[nodes];
@@ -139,6 +144,9 @@ final class LeaderInvariants {
             this.majorityLossCountsUntil = new long[nodes];
             this.patientUntil = new long[nodes];
             this.leasedAt = new long[nodes];
+            this.allowedNanos = new long[nodes];
+            this.earlierNanos = new long[nodes];
+            this.shortenedAt = new long[nodes];
             Arrays.fill(majorityLossCountsUntil, Long.MIN_VALUE);
             this.answered = new long[nodes][nodes];
             Arrays.fill(ledTerm, -1);
@@ -159,8 +167,8 @@ final class LeaderInvariants {
                 askedSince[from.id] = from.clock.nanoTime();
                 leasedAt[from.id] = askedSince[from.id];
                 firstLeaseDue[from.id] = askedSince[from.id] + timeoutNanos;
-                boolean isPatient =
-                        from.parameters.fastFailover() && askedSince[from.id] < majorityLossCountsUntil[from.id];
+                boolean isPatient = from.raft.timingInForce().fastFailover()
+                        && askedSince[from.id] < majorityLossCountsUntil[from.id];
                 patientUntil[from.id] = askedSince[from.id] + (isPatient ? 3 * timeoutNanos : 0);
                 Arrays.fill(answered[from.id], askedSince[from.id]);
             } else if (message instanceof Message.LeaseRelease
@@ -178,9 +186,26 @@ final class LeaderInvariants {
             }
         }
 
+        private void followTiming(SimNode node, boolean leads) {
+            Timing timing = node.raft.timing();
+            long nanos = (node.raft.timingInForce().fastFailover()
+                            ? timing.electionTimeoutMinNanos()
+                            : (long) (timing.leaseMillis() * NANOS_PER_MILLI))
+                    + timing.heartbeatNanos()
+                    + SLACK_NANOS;
+            if (!leads) {
+                earlierNanos[node.id] = 0;
+            } else if (nanos < allowedNanos[node.id]) {
+                earlierNanos[node.id] = allowedNanos[node.id];
+                shortenedAt[node.id] = node.clock.nanoTime();
+            }
+            allowedNanos[node.id] = nanos;
+        }
+
         @Override
         void onTurn(SimNode node, long firstChanged) {
             boolean leads = node.raft.role() == Role.LEADER && node.raft.currentTerm() == ledTerm[node.id];
+            followTiming(node, leads);
             if (!leads || node.pausedInTurn) {
                 return;
             }
@@ -199,12 +224,9 @@ final class LeaderInvariants {
             }
             answered[node.id][node.id] = now;
 
-            long allowed = (node.parameters.fastFailover()
-                            ? node.raft.timing().electionTimeoutMinNanos()
-                            : (long) (node.raft.timing().leaseMillis() * NANOS_PER_MILLI))
-                    + node.raft.timing().heartbeatNanos()
-                    + SLACK_NANOS;
-            if (!node.rosterBeforeTurn.isQuorum(voter -> now - answered[node.id][voter] <= allowed)) {
+            long allowed = allowedNanos[node.id];
+            if (!node.rosterBeforeTurn.isQuorum(voter -> now - answered[node.id][voter] <= allowed
+                    || now - Math.min(answered[node.id][voter], shortenedAt[node.id]) <= earlierNanos[node.id])) {
                 throw broken(node + " still leads term " + ledTerm[node.id] + ", though no majority of "
                         + node.rosterBeforeTurn + " has answered for " + millis((double) allowed));
             }

@@ -43,7 +43,13 @@ public final class VersionsAreExact extends Invariant {
         if (!world.isInFaultPhase()) {
             return;
         }
-        world.timeline().in(random.nextLong((world.scenario().profile == null ? 200 : 2000) * MILLI), this::begin);
+        world.timeline()
+                .in(
+                        random.nextLong((world.scenario().profile == null
+                                        ? world.scenario().pace() * 200
+                                        : 2000)
+                                * MILLI),
+                        this::begin);
         SimNode node = world.node(world.anyInService(random));
         if (node.isAlive() && !node.pausedInTurn && node.store.versions().base() <= node.store.appliedIndex()) {
             new Reader(node).begin();

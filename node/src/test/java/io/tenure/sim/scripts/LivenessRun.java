@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -35,7 +36,17 @@ public final class LivenessRun {
     private static final long[][] CONTINENTS = regions(46, 77, 115);
 
     private static final long[][] ONE_CONTINENT = regions(15, 33, 18);
+    private static final long[][] ONE_SITE = regions(0, 0, 0);
+
+    /** With the network's own latency, these are just above and just below the thresholds of the choice. */
+    private static final long[][] CITIES = regions(5, 6, 5);
+
+    private static final long[][] ZONES = regions(2, 3, 3);
+
     private static final int REGIONS = 3;
+
+    /** A longer distance shows after 18 pings. */
+    private static final long CHOICE_NANOS_MAX = 25 * SECOND;
 
     /** Every client is served this soon after the newest fault, and after its last success. */
     private static final long OUTAGE_NANOS_MAX = 30 * SECOND;
@@ -61,28 +72,47 @@ public final class LivenessRun {
 
     /** Starts a cluster that node 0 leads. Under the profile {@code geo}, it spans three continents. */
     LivenessRun(World world) {
-        this(world, new SplittableRandom(1), CONTINENTS);
+        this(world, CONTINENTS);
     }
 
-    private LivenessRun(World world, RandomGenerator random, long[][] geoRegions) {
+    LivenessRun(World world, long[][] geoRegions) {
+        this(world, new SplittableRandom(1), geoRegions, ONE_SITE, false);
+    }
+
+    /** If the cluster {@code moves}, it begins with the distances that suit the other timing. */
+    private LivenessRun(World world, RandomGenerator random, long[][] geoRegions, long[][] lanRegions, boolean moves) {
         this.world = world;
         this.random = random;
         Scenario scenario = world.scenario();
         world.trace(scenario.toString());
-        long[][] regions = scenario.profile == Settings.Profile.GEO ? geoRegions : regions(0, 0, 0);
+        boolean isGeo = scenario.profile == Settings.Profile.GEO;
+        long[][] regions = isGeo ? geoRegions : lanRegions;
         roundTripNanos = 2 * Math.max(regions[0][2], regions[1][2]) + MILLI;
-        world.network().setRegions(regions);
+        world.network().setRegions(moves ? (isGeo ? lanRegions : geoRegions) : regions);
         for (int id = 0; id < scenario.clients; id++) {
             world.network().moveTo(world.endpointOf(world.client(id)), id % REGIONS);
         }
         cluster = new ScriptedCluster(world, scenario.machines - scenario.nodes);
         cluster.letAnyoneCampaign();
+        if (moves) {
+            awaitTiming(!isGeo);
+            world.network().setRegions(regions);
+        }
+        awaitTiming(isGeo);
         IntStream.range(0, 2 * REGIONS).forEach(this::call);
         scenario.applications.keySet().forEach(id -> world.client(id).keepCalling());
         world.runUntil(() -> false, 5 * SECOND);
     }
 
-    private static long[][] regions(long millis01, long millis02, long millis12) {
+    /** The bounds of a run are those of its profile, so the nodes must have chosen that timing before faults begin. */
+    private void awaitTiming(boolean isGeo) {
+        BooleanSupplier hasTiming = () -> world.nodes().stream().allMatch(node -> node.raft.hasGeoTiming() == isGeo);
+        if (!world.runUntil(hasTiming, CHOICE_NANOS_MAX)) {
+            throw new Violation("TimingSuitsDistances", "the nodes have not chosen " + (isGeo ? "geo" : "lan"));
+        }
+    }
+
+    static long[][] regions(long millis01, long millis02, long millis12) {
         return new long[][] {
             {0, millis01 * MILLI, millis02 * MILLI},
             {millis01 * MILLI, 0, millis12 * MILLI},
@@ -95,7 +125,7 @@ public final class LivenessRun {
      * first, and some begin with a recurring fault of their last majority.
      */
     public static void runSeed(World world, RandomGenerator random) {
-        LivenessRun run = new LivenessRun(world, random, random.nextInt(3) == 0 ? ONE_CONTINENT : CONTINENTS);
+        LivenessRun run = start(world, random);
         for (int holder = random.nextInt(6); holder < REGIONS; holder++) {
             run.cluster.complete(run.cluster.begin(ReadLeaseScripts.update(holder, true)));
         }
@@ -137,6 +167,16 @@ public final class LivenessRun {
             clientLinks.strike();
         }
         run.requireProgress();
+    }
+
+    private static LivenessRun start(World world, RandomGenerator random) {
+        long[][] geoRegions = random.nextInt(3) == 0 ? ONE_CONTINENT : CONTINENTS;
+        if (!world.scenario().choosesTiming) {
+            return new LivenessRun(world, random, geoRegions, ONE_SITE, false);
+        }
+        boolean isClose = random.nextInt(4) == 0;
+        return new LivenessRun(
+                world, random, isClose ? CITIES : geoRegions, isClose ? ZONES : ONE_SITE, random.nextInt(3) == 0);
     }
 
     private void keepInterrupting(List<Integer> majority) {

@@ -380,6 +380,25 @@ public enum Script {
     /** Pongs that are late because their sender has paused do not move leadership. */
     PAUSING_LEADER_STAYS(HealthScripts::threeVoters, HealthScripts::leaderPauses),
 
+    /** A cluster without settings loses the region between two distant ones, and has one short outage. */
+    US_IS_CUT_OFF(TimingScripts::threeVoters, TimingScripts::usIsCutOff),
+    /** On a LAN, it fails over quickly, sends no offers, and has its quiet clients dial nobody. */
+    LAN_PAYS_NOTHING(TimingScripts::withQuietClient, TimingScripts::lanPaysNothing),
+    /** A connected client learns that early commit has come on. */
+    EARLY_COMMIT_FOLLOWS_THE_TIMING(TimingScripts::threeVoters, TimingScripts::earlyCommitFollows),
+    /** Placement by health comes on with the timing of geo. */
+    HEALTH_FOLLOWS_THE_TIMING(TimingScripts::threeVoters, TimingScripts::slowDiskMovesTheLeader),
+    /** Heartbeats stay short for a voter with the fixed timing of lan. */
+    VOTER_IS_FIXED_TO_LAN(() -> TimingScripts.threeVoters().withLanAt(2), TimingScripts::voterIsFixedToLan),
+    /** A distant voter counts while it is down, and a distant learner never does. */
+    ONLY_THE_DISTANT_VOTER_COUNTS(() -> TimingScripts.voters(3, 1), TimingScripts::onlyTheDistantVoterCounts),
+    /** The lease grows just before a restart and an election. */
+    GEO_MEETS_RESTART_AND_ELECTION(
+            TimingScripts::threeVoters, world -> TimingScripts.changeMeetsRestartAndElection(world, true)),
+    /** The lease shrinks just before a restart and an election. */
+    LAN_MEETS_RESTART_AND_ELECTION(
+            TimingScripts::threeVoters, world -> TimingScripts.changeMeetsRestartAndElection(world, false)),
+
     /** Keys and values fill the memory of the member that has least. */
     FULL_MEMORY(
             () -> Scenario.faultFree(3, 100, Scenario.SMALL).memory(2, MemoryScripts.MEMORY_BYTES),

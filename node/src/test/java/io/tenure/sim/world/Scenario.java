@@ -4,10 +4,12 @@ import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.raft.Parameters;
+import io.tenure.raft.Timing;
 import io.tenure.replica.Dependencies;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.TableHash;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -34,8 +36,11 @@ public final class Scenario {
     /** The cluster sizes to pick from, weighted towards three. */
     private static final int[] NODES = {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 7};
 
-    /** The longest lease that adaptive timing chooses. */
-    private static final long ADAPTIVE_LEASE_MILLIS_MAX = 4000;
+    /** The timeouts of the profiles are longer than those that a seed draws, so their runs are stretched by this. */
+    private static final int PROFILE_PACE = 3;
+
+    /** The longest lease of the profiles {@code lan} and {@code geo}. */
+    private static final int STRICT_GEO_LEASE_MILLIS = 1200;
 
     private static final int[] CROWDS = {0, 0, 0, 250, 2000, 4000};
     private static final int APPLICATIONS = 4;
@@ -86,8 +91,16 @@ public final class Scenario {
     public int electionMillisMin;
     public int electionMillisMax;
     public final int[] leaseMillis;
-    /** Which nodes use adaptive timing. */
-    final boolean[] adaptive;
+    /**
+     * Whether nodes have the default profile, and so choose their timing. The times above are then those of {@code lan}
+     * and set the pace of faults, except in a {@link #shipped} scenario.
+     */
+    public boolean choosesTiming;
+
+    /** Whether some boots of some nodes fix their timing nevertheless. */
+    private boolean mixesTimings;
+
+    private int lanNode = -1;
 
     /** The leader priority of each node. */
     public final int[] priorities;
@@ -151,7 +164,7 @@ public final class Scenario {
     public long attemptNanos;
     private int scrubMillis;
     /** The time between two consistency checks; 0 in scripts. */
-    private int checkMillis = 100;
+    private int checkMillis;
 
     /** Whether nodes keep past revisions. Scripts turn this off, so that it cannot affect their order of events. */
     boolean hasHistory = true;
@@ -180,7 +193,7 @@ public final class Scenario {
     /** When clients start to send transactions. It may be {@link Timeline#NEVER}. */
     public final long transactionsFromNanos;
 
-    /** The profile whose timing and placement the nodes use unchanged, or null if the scenario sets its own. */
+    /** The profile whose timing the nodes name or must choose, or null if that is not known in advance. */
     public Settings.Profile profile;
 
     private String limits;
@@ -190,7 +203,12 @@ public final class Scenario {
 
     /** Picks a random scenario. If {@code nodes} is 0, the cluster size is random too. */
     public Scenario(long seed, int nodes, RandomGenerator random) {
-        this(seed, nodes, new SplittableRandom(seed ^ 0x5350_4152).nextInt(6) == 0 ? 0 : SPARES, random);
+        this(
+                seed,
+                nodes,
+                new SplittableRandom(seed ^ 0x5350_4152).nextInt(6) == 0 ? 0 : SPARES,
+                drawsAuto(seed),
+                random);
         if (machines > this.nodes) {
             drawChanges(new SplittableRandom(seed ^ 0x4348_414e));
         }
@@ -203,8 +221,14 @@ public final class Scenario {
         drawOldFormat();
     }
 
-    private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
+    private static boolean drawsAuto(long seed) {
+        return new SplittableRandom(seed ^ 0x4155_544f).nextInt(5) < 3;
+    }
+
+    private Scenario(long seed, int nodes, int spares, boolean choosesTiming, RandomGenerator random) {
         this.seed = seed;
+        this.choosesTiming = choosesTiming;
+        mixesTimings = choosesTiming && new SplittableRandom(seed ^ 0x4d49_5845).nextInt(4) == 0;
         this.nodes = nodes > 0 ? nodes : NODES[random.nextInt(NODES.length)];
         machines = this.nodes + spares;
         clients = 3 + random.nextInt(4);
@@ -213,9 +237,7 @@ public final class Scenario {
         usesWholeDrift = random.nextInt(4) == 0;
         clockDriftReal = clockDrift;
         clockRates = new double[machines];
-        electionMillisMin = 60 + random.nextInt(120);
-        electionMillisMax = electionMillisMin + 40 + random.nextInt(electionMillisMin);
-        heartbeatMillis = Math.max(5, electionMillisMin / (4 + random.nextInt(6)));
+        drawTimes(random);
         leaseMillis = new int[machines];
         boolean mixed = random.nextInt(3) > 0;
         int common = NodeSettings.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift);
@@ -229,40 +251,62 @@ public final class Scenario {
         conditions = drawConditions(random);
         syncNanosMedian = 100_000 + random.nextLong(2 * MILLI);
         slowSyncShare = random.nextInt(2) == 0 ? 0 : 0.03;
-        thinkNanos = MILLI + random.nextLong(12 * MILLI);
+        thinkNanos = pace() * (MILLI + random.nextLong(12 * MILLI));
         pipelineMax = 1 + random.nextInt(5);
         faultNanosMean = (long) (MILLI * electionMillisMax * (0.4 + 2.5 * random.nextDouble()));
         attemptNanos = MILLI * (electionMillisMin + random.nextInt(4 * electionMillisMin));
         // A separate generator keeps these choices from changing the other choices of existing seeds.
         RandomGenerator apart = new SplittableRandom(~seed);
-        fillNanosMean = apart.nextInt(3) == 0 ? MILLI * (400 + apart.nextInt(3000)) : 0;
-        adaptive = new boolean[machines];
-        boolean anyAdaptive = apart.nextInt(3) == 0;
-        boolean allAdaptive = apart.nextBoolean();
-        for (int i = 0; i < machines; i++) {
-            adaptive[i] = anyAdaptive && (allAdaptive || apart.nextBoolean());
-        }
+        fillNanosMean = apart.nextInt(3) == 0 ? pace() * MILLI * (400 + apart.nextInt(3000)) : 0;
         memoryBytes = new long[machines];
         drawMemory(new SplittableRandom(seed ^ 0x4d45_4d4f));
         priorities = new int[machines];
         transactionsFromNanos = apart.nextInt(5) == 0 ? Timeline.NEVER : MILLI * apart.nextInt(6000);
         limits = NodeSettings.drawLimits(random, clients);
         snapshots = drawSnapshots(random);
-        scrubMillis = 50 + random.nextInt(400);
+        scrubMillis = pace() * (50 + random.nextInt(400));
+        checkMillis = pace() * 100;
         lateMillis = random.nextInt(3) == 0 ? random.nextInt(10 * electionMillisMax) : 0;
         largeFrameLossNanosMean = random.nextInt(3) == 0 ? MILLI * electionMillisMax * (5 + random.nextInt(20)) : 0;
         sentMax = new int[] {64, 256, Parameters.SENT_MAX}[random.nextInt(3)];
         if (random.nextBoolean()) {
             drawNodeSettings(random);
         }
-        placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143)) + ", byHealth: "
-                + new SplittableRandom(seed ^ 0x4845_414c).nextBoolean();
+        placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143));
+        if (!choosesTiming) {
+            placement += ", byHealth: " + new SplittableRandom(seed ^ 0x4845_414c).nextBoolean();
+        }
+    }
+
+    private void drawTimes(RandomGenerator random) {
+        if (choosesTiming) {
+            useTimesOf(Timing.LAN);
+            return;
+        }
+        electionMillisMin = 60 + random.nextInt(120);
+        electionMillisMax = electionMillisMin + 40 + random.nextInt(electionMillisMin);
+        heartbeatMillis = Math.max(5, electionMillisMin / (4 + random.nextInt(6)));
+    }
+
+    private void useTimesOf(Timing timing) {
+        heartbeatMillis = (int) (timing.heartbeatNanos() / MILLI);
+        electionMillisMin = (int) (timing.electionTimeoutMinNanos() / MILLI);
+        electionMillisMax = (int) (timing.electionTimeoutMaxNanos() / MILLI);
+    }
+
+    /** The factor by which the fault phase and the pauses between regular events are stretched. */
+    public int pace() {
+        return choosesTiming && profile == null ? PROFILE_PACE : 1;
     }
 
     /** Draws a scenario in which nothing prevents early commit or read leases for prefixes. */
     public static Scenario withGeoWrites(long seed, int nodes, RandomGenerator random) {
         Scenario geo = new Scenario(
-                seed, nodes > 0 ? nodes : Math.max(3, NODES[random.nextInt(NODES.length)]), SPARES, random);
+                seed,
+                nodes > 0 ? nodes : Math.max(3, NODES[random.nextInt(NODES.length)]),
+                SPARES,
+                drawsAuto(seed),
+                random);
         geo.drawChanges(random);
         geo.drawEarlyCommit(random);
         geo.earlyCommit = true;
@@ -273,8 +317,8 @@ public final class Scenario {
     }
 
     private void drawChanges(RandomGenerator random) {
-        changesFromNanos = MILLI * random.nextInt(4000);
-        changeNanosMean = MILLI * (60 + random.nextInt(300));
+        changesFromNanos = pace() * MILLI * random.nextInt(4000);
+        changeNanosMean = pace() * MILLI * (60 + random.nextInt(300));
 
         hasAddressBook = random.nextInt(3) == 0 || placement.contains("preferredRegion");
     }
@@ -346,7 +390,9 @@ public final class Scenario {
         nodeSettings = drawn;
         for (NodeSettings[] each : drawn) {
             for (NodeSettings own : each) {
-                electionMillisMax = Math.max(electionMillisMax, own.electionMillisMax());
+                if (mixesTimings || !choosesTiming) {
+                    electionMillisMax = Math.max(electionMillisMax, own.electionMillisMax());
+                }
                 clockDriftReal = Math.max(clockDriftReal, own.clockDriftMax());
                 clockDrift = clockDriftReal;
             }
@@ -392,13 +438,12 @@ public final class Scenario {
 
     /** Returns a scenario without random faults, and with spare machines that can join. */
     public static Scenario faultFree(int nodes, int spares, int leaseMillis, String limits) {
-        return withoutFaults(new Scenario(0, nodes, spares, new SplittableRandom(nodes)), leaseMillis, limits);
+        return withoutFaults(new Scenario(0, nodes, spares, false, new SplittableRandom(nodes)), leaseMillis, limits);
     }
 
     private static Scenario withoutFaults(Scenario faultFree, int leaseMillis, String limits) {
         Arrays.fill(faultFree.clockRates, 1);
         Arrays.fill(faultFree.leaseMillis, leaseMillis);
-        Arrays.fill(faultFree.adaptive, false);
         Arrays.fill(faultFree.memoryBytes, 0);
         faultFree.clockDrift = 0.01;
         faultFree.clockDriftReal = 0;
@@ -437,6 +482,9 @@ public final class Scenario {
                 random.nextInt(3) == 0 ? Settings.Profile.LAN : Settings.Profile.GEO,
                 voters > 0 ? voters : random.nextInt(3) == 0 ? 5 : 3,
                 random.nextInt(4) == 0 ? 1 : 0);
+        if (new SplittableRandom(seed ^ 0x4155_544f).nextInt(4) > 0) {
+            shipped.withoutProfile();
+        }
         shipped.earlyCommit = random.nextInt(3) == 0;
         shipped.drawsPreallocation = true;
         shipped.clients += APPLICATIONS;
@@ -455,6 +503,21 @@ public final class Scenario {
         return random.nextBoolean() ? shipped.withSmallWindow() : shipped;
     }
 
+    /** Leaves the nodes of a {@link #shipped} scenario to find the timing of its profile by themselves. */
+    public Scenario withoutProfile() {
+        choosesTiming = true;
+        placement = "";
+        return this;
+    }
+
+    /**
+     * Has one node of a cluster {@link #withoutProfile} name the profile {@code lan}, whose pongs are like 0.11.0's.
+     */
+    public Scenario withLanAt(int node) {
+        lanNode = node;
+        return this;
+    }
+
     public Scenario withSmallWindow() {
         hasSmallWindow = true;
         limits += ", batchBytesMax: 8KiB, inflightBytesMax: " + SMALL_WINDOW_BYTES;
@@ -464,7 +527,7 @@ public final class Scenario {
     /** Like {@link #shipped(Settings.Profile, int, int)}, with other random timers. */
     public static Scenario shipped(long seed, Settings.Profile profile, int voters, int learners) {
         Scenario shipped = withoutFaults(
-                new Scenario(seed, voters, learners, new SplittableRandom(voters)),
+                new Scenario(seed, voters, learners, false, new SplittableRandom(voters)),
                 0,
                 "keyBytesMax: 64, valueBytesMax: 32KiB, diskReserveBytes: " + DISK_RESERVE_BYTES);
         shipped.profile = profile;
@@ -472,12 +535,10 @@ public final class Scenario {
         shipped.valueBytesMax = 32 << 10;
         shipped.attemptNanos = 1000 * MILLI;
         shipped.scrubMillis = 10_000;
-        Settings.Timing timing = shipped.settings(0, 0).timing();
-        shipped.heartbeatMillis = timing.heartbeatMillis();
-        shipped.electionMillisMin = timing.electionTimeoutMinMillis();
-        shipped.electionMillisMax = timing.electionTimeoutMaxMillis();
+        Timing timing = shipped.settings(0, 0).toParameters().timing();
+        shipped.useTimesOf(timing);
         shipped.faultNanosMean = MILLI * shipped.electionMillisMax;
-        Arrays.fill(shipped.leaseMillis, timing.leaseMillis());
+        Arrays.fill(shipped.leaseMillis, (int) timing.leaseMillis());
         return shipped;
     }
 
@@ -665,15 +726,6 @@ public final class Scenario {
         return clockDriftReal >= 1;
     }
 
-    /** Whether any node's timing changes by itself. */
-    public boolean isAdaptive() {
-        boolean any = false;
-        for (boolean each : adaptive) {
-            any |= each;
-        }
-        return any;
-    }
-
     boolean isBeyondClockBound() {
         return clockDriftReal > clockDrift;
     }
@@ -688,8 +740,8 @@ public final class Scenario {
 
     /** No node ever asks for a longer lease. */
     public long leaseMillisMax() {
-        long max = isAdaptive() ? ADAPTIVE_LEASE_MILLIS_MAX : 0;
-        for (int node = 0; node < machines; node++) {
+        long max = mixesTimings ? STRICT_GEO_LEASE_MILLIS : choosesTiming ? Timing.GEO.leaseMillis() : 0;
+        for (int node = 0; node < machines && (mixesTimings || !choosesTiming); node++) {
             for (int boot = 0; boot < (nodeSettings == null ? 1 : nodeSettings[node].length); boot++) {
                 max = Math.max(max, nodeSettings(node, boot).leaseMillis());
             }
@@ -723,18 +775,11 @@ public final class Scenario {
         }
         text.append("dataDir: data");
         text.append("\npreallocateLog: ").append(preallocates(node, boots));
-        if (profile != null) {
-            text.append("\nprofile: ").append(profile.name().toLowerCase(Locale.ROOT));
-        } else {
-            text.append("\nheartbeatMillis: ").append(own.heartbeatMillis());
-            text.append("\nleaseMillis: ").append(own.leaseMillis());
-            text.append("\nelectionTimeoutMillis: {min: " + own.electionMillisMin() + ", max: "
-                    + own.electionMillisMax() + "}");
-        }
+        text.append(timingSettings(node, boots));
         boolean isStrict = own.strictLease() && !geoWrites;
         text.append("\nstrictLease: ").append(isStrict);
         text.append("\nquorumReads: ").append(hasQuorumReads(node, boots));
-        if (statesEarlyCommit) {
+        if (statesEarlyCommit && (!choosesTiming || geoWrites || (earlyCommit && seed % 3 == 0))) {
             text.append("\nearlyCommit: ").append(earlyCommit && !isStrict);
         }
         text.append("\nexpiryGraceMillis: ").append(expiryGraceMillis);
@@ -750,6 +795,20 @@ public final class Scenario {
         return Settings.parse("node" + node + ".yaml", text.toString());
     }
 
+    private String timingSettings(int node, int boots) {
+        NodeSettings own = nodeSettings(node, boots);
+        String ownTimes = "\nheartbeatMillis: " + own.heartbeatMillis() + "\nleaseMillis: " + own.leaseMillis()
+                + "\nelectionTimeoutMillis: {min: " + own.electionMillisMin() + ", max: " + own.electionMillisMax()
+                + "}";
+        if (mixesTimings) {
+            List<String> choices = List.of("", "", "", "\nprofile: lan", "\nprofile: geo", ownTimes);
+            return choices.get(new SplittableRandom((seed * machines + node) * 1009 + boots).nextInt(choices.size()));
+        } else if (choosesTiming) {
+            return node == lanNode ? "\nprofile: lan" : "";
+        }
+        return profile == null ? ownTimes : "\nprofile: " + profile.name().toLowerCase(Locale.ROOT);
+    }
+
     @Override
     public String toString() {
         return nodes + " nodes, " + (changesMembers() ? "changing members, " : "")
@@ -757,7 +816,7 @@ public final class Scenario {
                 + keys + " keys, drift " + clockDrift + " with rates "
                 + Arrays.toString(clockRates) + ", heartbeat " + heartbeatMillis + ", election "
                 + electionMillisMin + ".." + electionMillisMax + ", leases " + Arrays.toString(leaseMillis)
-                + " ms" + (isAdaptive() ? ", adaptive " + Arrays.toString(adaptive) : "")
+                + " ms" + (choosesTiming ? ", profile auto" : "") + (mixesTimings ? " or fixed" : "")
                 + (earlyCommit ? ", earlyCommit" : "")
                 + (hasEtcd ? ", etcd with rings from " + versionBytes + " bytes" : "")
                 + (strictLease ? ", strictLease" : "") + (sharedThread ? ", shared" : ", dedicated") + ", "
@@ -804,14 +863,15 @@ public final class Scenario {
     /** In half of the seeds, enables leader placement with delays so short that transfers overlap with faults. */
     private String drawPlacement(RandomGenerator random) {
         if (random.nextBoolean()) {
-            return "byLatency: false";
+            return choosesTiming ? "" : "byLatency: false";
         }
         for (int i = 0; i < machines; i++) {
             priorities[i] = random.nextInt(3);
         }
         boolean byLatency = random.nextBoolean();
         remoteNanos = byLatency ? random.nextLong(5 * MILLI) : 0;
-        return "settleMillis: " + (electionMillisMax + random.nextInt(4 * electionMillisMax)) + ", byLatency: "
-                + byLatency + (random.nextInt(4) == 0 ? ", preferredRegion: r" + Math.min(1, nodes - 1) : "");
+        return "settleMillis: " + ((mixesTimings ? 4 : 1) * electionMillisMax + random.nextInt(4 * electionMillisMax))
+                + ", byLatency: " + byLatency
+                + (random.nextInt(4) == 0 ? ", preferredRegion: r" + Math.min(1, nodes - 1) : "");
     }
 }

@@ -90,7 +90,7 @@ public final class SimEtcdClients {
         versions = new VersionsAreExact(world, random, KEYS, LEASES);
         locks = new SimEtcdLocks(world, this, new SplittableRandom(world.scenario().seed ^ 0x4c4f_434b));
         // A run with lasting faults is ten times as long.
-        pauseNanosMax = (world.scenario().profile == null ? 40 : 300) * MILLI;
+        pauseNanosMax = (world.scenario().profile == null ? world.scenario().pace() * 40 : 300) * MILLI;
     }
 
     private EtcdModel model() {

@@ -56,6 +56,7 @@ public final class SimNode {
 
     public Parameters parameters;
     public int boots;
+    public final RecentTimings timings = new RecentTimings();
 
     public final SimClock clock;
     public final SimDisk disk;

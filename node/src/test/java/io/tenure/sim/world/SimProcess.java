@@ -243,9 +243,13 @@ public final class SimProcess {
 
     /** Returns the leaderships that this process has recorded for the timeline. */
     public List<TermRecord> terms() {
+        return records().getTermsList();
+    }
+
+    /** Returns what this process has recorded for the timeline. */
+    public NodeReport records() {
         try {
-            return NodeReport.parseFrom(replica.published().leadership().records())
-                    .getTermsList();
+            return NodeReport.parseFrom(replica.published().leadership().records());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }

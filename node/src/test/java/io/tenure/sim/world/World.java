@@ -10,6 +10,7 @@ import io.tenure.sim.faults.ClockFaults;
 import io.tenure.sim.faults.ConversionFaults;
 import io.tenure.sim.faults.CopyFaults;
 import io.tenure.sim.faults.CorruptionFaults;
+import io.tenure.sim.faults.DistanceChanges;
 import io.tenure.sim.faults.EarlyCommitFaults;
 import io.tenure.sim.faults.LargeFrameLoss;
 import io.tenure.sim.faults.NarrowLinkFaults;
@@ -136,6 +137,8 @@ public final class World {
         if (scenario.hasClockFaults) {
             clocks.begin();
         }
+        DistanceChanges distances = new DistanceChanges(this, new SplittableRandom(scenario.seed ^ 0x4449_5354));
+        distances.begin();
         nemesis.begin();
         transfers.begin();
         largeFrameLoss.begin();
@@ -146,7 +149,8 @@ public final class World {
         past.begin();
         etcd.begin();
         transport.delayLeaseMessages(true);
-        timeline.runUntil(faultPhaseNanos);
+        timeline.runUntil(scenario.pace() * faultPhaseNanos);
+        distances.end();
         nemesis.end();
         transfers.end();
         largeFrameLoss.end();
@@ -547,6 +551,9 @@ public final class World {
     void onRaftTurn(SimNode node) {
         if (nemesis != null) {
             earlyCommits.onTurn(node, nemesis);
+        }
+        if (node.timings.observe(now(), node.raft.timing())) {
+            trace(node + " uses " + node.raft.timingInForce());
         }
         Role role = node.raft.role();
         stateLoss.onTurn(node);

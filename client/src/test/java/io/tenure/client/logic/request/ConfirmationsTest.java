@@ -108,6 +108,16 @@ final class ConfirmationsTest {
         assertThat(script.next().request().hasConfirmingNode()).isEqualTo(isNamed);
     }
 
+    @Test
+    void aForwarderNamesItsNodeBeforeItHearsOfEarlyCommit() {
+        connect(CAPABLE.toBuilder().setEarlyCommit(false).build());
+        script.logic.confirmAt(follower);
+
+        script.set("k", "v");
+
+        assertThat(script.next().request().hasConfirmingNode()).isTrue();
+    }
+
     private void connect(HelloReply capabilities) {
         script.capabilities = capabilities;
         script.set("k", "v");
