@@ -76,7 +76,7 @@ etcd:
 # electionTimeoutMillis: {min: 400, max: 700}
 # strictLease: false
 
-# Turn this on if the machines can be suspended or live-migrated (docs/guarantees.md#quorum-reads).
+# Turn this on if two machines can be suspended together (docs/guarantees.md#quorum-reads).
 # quorumReads: false
 
 # Clocks and TTLs (docs/guarantees.md).

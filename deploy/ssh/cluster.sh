@@ -67,7 +67,7 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --etcd             open port P+290+N for etcd's clients
   --early-commit, --no-early-commit
                      always or never let followers confirm writes to nearby clients (default: the cluster chooses)
-  --quorum-reads     have a majority confirm reads, for hosts that may be suspended or live-migrated; see
+  --quorum-reads     have a majority confirm reads, for hosts that may be suspended together; see
                      docs/guarantees.md#quorum-reads. Later deployments must repeat it, or give --no-quorum-reads.
   --preallocate-log  pad logs.txt for faster commits; see docs/production-checklist.md#preallocate-the-log
                      A later deployment without it, or with --no-preallocate-log, turns it off.

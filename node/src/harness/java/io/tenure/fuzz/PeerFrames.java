@@ -131,7 +131,8 @@ public final class PeerFrames {
         boolean full = choices.flip();
         long stamp = choices.below(64);
         var capacity = new Message.Capacity(full, choices.flip(), choices.below(64), choices.flip(), DiskRoom.PLENTY);
-        return new Message.AppendEntryReply(term, seq, granted, success, match, received, hint, stamp, capacity);
+        return new Message.AppendEntryReply(
+                term, seq, granted, success, match, received, hint, stamp, capacity, stamp / 2);
     }
 
     private Message voteReply(long term) {

@@ -1,5 +1,7 @@
 package io.tenure.cluster;
 
+import io.tenure.protocol.MachineId;
+import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.PeerRecord;
 import io.tenure.protocol.proto.PeerRefusal;
 import java.util.ArrayList;
@@ -38,7 +40,7 @@ public final class KnownPeers {
     /** The peers whose last handshake declared that they are rejoining after a loss of data. */
     private final Set<Integer> rejoining = new HashSet<>();
 
-    private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
+    private final Map<Integer, Hello> stated = new ConcurrentHashMap<>();
     private final Quarantine quarantine;
     private final PeerProcesses processes = new PeerProcesses(this);
     private final Consumer<List<KnownPeer>> changed;
@@ -95,11 +97,16 @@ public final class KnownPeers {
 
     /** The peer address that a member stated when it was last admitted, or the empty string. Any thread. */
     public String statedAddress(int peer) {
-        return addresses.getOrDefault(peer, "");
+        return stated.getOrDefault(peer, Hello.getDefaultInstance()).getPeerAddress();
     }
 
-    void onAddressStated(int peer, String address) {
-        addresses.put(peer, address);
+    /** The {@link MachineId} that a member stated when it was last admitted. Any thread. */
+    public long statedMachine(int peer) {
+        return stated.getOrDefault(peer, Hello.getDefaultInstance()).getMachineId();
+    }
+
+    void onAdmitted(Hello hello) {
+        stated.put(hello.getNodeId(), hello);
     }
 
     public PeerProcesses processes() {
@@ -270,7 +277,7 @@ public final class KnownPeers {
      * its data.
      */
     void forget(IntPredicate isRemoved) {
-        addresses.keySet().removeIf(isRemoved::test);
+        stated.keySet().removeIf(isRemoved::test);
 
         List<Integer> oldest = known.keySet().stream()
                 .filter(isRemoved::test)

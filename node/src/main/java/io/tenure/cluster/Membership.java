@@ -242,7 +242,7 @@ public final class Membership {
      * The sender was admitted. This node also tries the address that it states, because replies use another connection.
      */
     public void onAdmitted(Hello hello) {
-        known.onAddressStated(hello.getNodeId(), hello.getPeerAddress());
+        known.onAdmitted(hello);
         learnAddress(hello);
     }
 

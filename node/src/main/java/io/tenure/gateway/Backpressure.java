@@ -30,8 +30,8 @@ final class Backpressure {
         Tickets.Slot slot = tickets.take(client, id, kind, usersVersion);
         if (slot == null) {
             refuseBusy(client, id, "the node has reached its limit of " + limits.ticketsMax() + " requests in flight");
-        } else if (client.needsMajority) {
-            slot.ticket = TicketBits.withMajority(slot.ticket);
+        } else {
+            slot.ticket = TicketBits.with(client.secondClock, slot.ticket);
         }
         return slot;
     }

@@ -2,6 +2,7 @@ package io.tenure.gateway;
 
 import io.tenure.model.request.Response;
 import io.tenure.model.request.TxnResult;
+import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 
@@ -45,6 +46,11 @@ public interface ClientConnection {
     /** Whether the client has left so many responses unread that the connection may soon be closed. */
     default boolean isCongested() {
         return false;
+    }
+
+    /** Returns the {@link MachineId} in the client's handshake. The node's own ports have none. */
+    default long machineId() {
+        return MachineId.NONE;
     }
 
     default void flush() {}

@@ -7,6 +7,7 @@ import io.tenure.gateway.Tickets.Shape;
 import io.tenure.gateway.Tickets.Slot;
 import io.tenure.kv.watch.Watches;
 import io.tenure.model.request.BackupRead;
+import io.tenure.model.request.SecondClock;
 import io.tenure.model.status.PortRequests;
 import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HiddenKeys;
@@ -65,6 +66,7 @@ public final class ClientGateway implements Stage {
     private final ReadPrefetch readPrefetch;
     private final WriteIntake writes;
     private final ImmediateRead immediateRead;
+    private final RequestClocks clocks;
     private final RequestTrace trace;
     private final Backpressure backpressure;
     private final ResponseSender sender;
@@ -108,6 +110,7 @@ public final class ClientGateway implements Stage {
                 replica.clockDriftMax());
         this.readPrefetch = new ReadPrefetch(replica.store());
         this.immediateRead = new ImmediateRead(replica, localRead, clock);
+        this.clocks = new RequestClocks(cluster, replica);
         this.trace = new RequestTrace(listener);
         this.responses = new Responses(cluster, replica, localRead, clock, limits.sessionWindow());
         this.tickets = new Tickets(limits.ticketsMax(), clock);
@@ -157,7 +160,7 @@ public final class ClientGateway implements Stage {
             sender.sendDirect(client, responses.removed(id));
             return;
         }
-        client.needsMajority = replica.pauses().needsMajority(request.getSentMillis());
+        client.secondClock = clocks.check(client, request);
         switch (request.getOperationCase()) {
             case GET -> onGet(client, id, request.getGet(), validator.keyRead());
             case GET_MANY -> onGetMany(client, request);
@@ -184,8 +187,9 @@ public final class ClientGateway implements Stage {
      * itself.
      */
     public void onRequest(GatewayClient client, SetFrame frame) {
-        client.needsMajority =
-                frame.revision() != SetFrame.ANY_REVISION && replica.pauses().needsMajority(frame.sentMillis());
+        if (frame.revision() != SetFrame.ANY_REVISION) {
+            client.secondClock = replica.pauses().check(client.clock, frame.sentMillis());
+        }
         writes.beginFrame(leads(), frame.confirmingNode());
         for (int i = 0; i < frame.count() && !client.closed; i++) {
             long id = frame.id() + i;
@@ -302,8 +306,13 @@ public final class ClientGateway implements Stage {
             client.reads += RequestValidator.needsLeader(mode) ? 1 : 0;
             trace.get(key);
         }
-        boolean mayReadHere = mode == ReadMode.SESSION || !client.needsMajority;
-        if (mayReadHere && immediateRead.read(key, mode, get.getLeastIndex(), get.getStalenessMillisMax())) {
+        if (immediateRead.read(
+                key,
+                mode,
+                get.getLeastIndex(),
+                get.getStalenessMillisMax(),
+                client.secondClock,
+                clocks.hiddenAgeMillis(client))) {
             meter.onReadAtOnce(mode, immediateRead.usedReadLease());
             ClientReply reply = responses.immediateRead(id, shape, immediateRead);
             sender.sendDirect(client, sender.unlessUsersChanged(gate.usersVersion(), reply));
@@ -327,11 +336,8 @@ public final class ClientGateway implements Stage {
      */
     public boolean readAtOnce(Caller caller, byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
         long usersVersion = gate.versionFor(caller);
-        // A client that has asked for stale data wants it without a majority, however near that is.
-        boolean needsMajority = ageMillisMax > 0
-                ? replica.pauses().hasJustWoken()
-                : replica.pauses().needsMajority(0);
-        if (needsMajority
+        SecondClock secondClock = clocks.checkOwnPort(key);
+        if (secondClock == SecondClock.OBJECTS
                 || key.length > Limits.KEY_BYTES_MAX
                 || (replica.store().hidesKeys() && HiddenKeys.contains(key))
                 || (ageMillisMax > 0 && responses.isRemoved())
@@ -340,7 +346,7 @@ public final class ClientGateway implements Stage {
             return false;
         }
         ReadMode mode = ageMillisMax > 0 ? ReadMode.BOUNDED : ReadMode.FOLLOWER;
-        if (!immediateRead.read(key, mode, leastIndex, ageMillisMax) || !gate.isCurrent(usersVersion)) {
+        if (!immediateRead.read(key, mode, leastIndex, ageMillisMax, secondClock, 0) || !gate.isCurrent(usersVersion)) {
             return false;
         }
         boolean usedReadLease = immediateRead.usedReadLease();
@@ -380,6 +386,11 @@ public final class ClientGateway implements Stage {
 
     public ClusterIdentity clusterIdentity() {
         return statusRequests.clusterIdentity();
+    }
+
+    /** Returns the time that this node puts on the requests that it forwards. */
+    public long timeMillis() {
+        return replica.pauses().timeMillis();
     }
 
     public GatewayMeter meter() {
@@ -424,8 +435,7 @@ public final class ClientGateway implements Stage {
         }
         // Data that is fresh enough now is no older when the applier scans it, so the leader need not be asked.
         boolean isFreshEnough = scan.getMode() == ReadMode.BOUNDED
-                && !client.needsMajority
-                && localRead.isWithin(scan.getStalenessMillisMax());
+                && localRead.isWithin(scan.getStalenessMillisMax() - clocks.hiddenAgeMillis(client));
         ClientRequest queued = isFreshEnough
                 ? request.toBuilder()
                         .setScan(scan.toBuilder().setMode(ReadMode.SESSION))
@@ -567,7 +577,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void submitForPublish(GatewayClient host, ClientRequest deciding) {
-        host.needsMajority = replica.pauses().needsMajority(0);
+
         if (deciding.hasTransaction()) {
             // Disable early commit: Pub/Sub messages are delivered only after the leader itself has committed.
             onTransaction(host, deciding, SetFrame.NO_NODE);

@@ -1,5 +1,6 @@
 package io.tenure.gateway;
 
+import io.tenure.model.request.SecondClock;
 import io.tenure.security.Caller;
 
 /**
@@ -11,8 +12,10 @@ public final class GatewayClient {
     final ClientConnection connection;
     boolean closed;
 
-    /** Whether a majority must confirm what the request that is being received reads. */
-    boolean needsMajority;
+    final SenderClock clock;
+
+    /** What {@link #clock} says about the request that is being received. */
+    SecondClock secondClock = SecondClock.IS_ABSENT;
 
     boolean isPaused;
     boolean needsFlush;
@@ -29,6 +32,7 @@ public final class GatewayClient {
     PublishUpload upload;
 
     GatewayClient(Caller caller, ClientConnection connection) {
+        this.clock = new SenderClock(connection.machineId());
         this.caller = caller;
         this.connection = connection;
     }

@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import io.tenure.model.StoreReader;
+import io.tenure.model.request.SecondClock;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.stage.Clock;
 import io.tenure.storage.entry.KeyHash;
@@ -19,6 +20,8 @@ final class ImmediateRead {
     /** The lease read that succeeded, or null if no lease was used. */
     private LeaseRead leased;
 
+    private long hiddenAgeMillis;
+
     ImmediateRead(ReplicaView replica, LocalRead localRead, Clock clock) {
         this.leaderRead = new LeaseRead(replica.published()::lease, replica.store(), clock, KeyHash::of);
         this.holderRead = new LeaseRead(replica.published()::readLease, replica.store(), clock, KeyHash::of);
@@ -26,18 +29,33 @@ final class ImmediateRead {
         this.store = replica.store();
     }
 
-    /** Returns false if the read must go through the Raft core. */
-    boolean read(byte[] key, ReadMode mode, long leastIndex, long ageMillisMax) {
+    /**
+     * Returns false if the read must go through the Raft core. {@code hiddenAgeMillis} is how much older the local data
+     * may be than this node's clock shows.
+     */
+    boolean read(
+            byte[] key, ReadMode mode, long leastIndex, long ageMillisMax, SecondClock clock, long hiddenAgeMillis) {
         leased = null;
+        this.hiddenAgeMillis = mode == ReadMode.BOUNDED ? hiddenAgeMillis : 0;
         boolean isRead = switch (mode) {
-            case LEASE -> tryLease(leaderRead, key);
-            case FOLLOWER -> tryLease(leaderRead, key) || tryLease(holderRead, key);
+            case LEASE -> tryLeaderLease(key, clock);
+            case FOLLOWER -> tryLeaderLease(key, clock) || tryReadLease(key, clock);
             case BOUNDED ->
-                tryLease(leaderRead, key) || tryLease(holderRead, key) || localRead.read(key, leastIndex, ageMillisMax);
+                tryLeaderLease(key, clock)
+                        || tryReadLease(key, clock)
+                        || localRead.read(key, leastIndex, ageMillisMax - hiddenAgeMillis);
             case SESSION -> localRead.read(key, leastIndex, LocalRead.ANY_AGE);
             case QUORUM, UNRECOGNIZED -> false;
         };
         return isRead && !store.isBeingDeleted(key);
+    }
+
+    private boolean tryLeaderLease(byte[] key, SecondClock clock) {
+        return clock == SecondClock.VOUCHES && tryLease(leaderRead, key);
+    }
+
+    private boolean tryReadLease(byte[] key, SecondClock clock) {
+        return clock != SecondClock.OBJECTS && tryLease(holderRead, key);
     }
 
     private boolean tryLease(LeaseRead read, byte[] key) {
@@ -66,6 +84,6 @@ final class ImmediateRead {
     }
 
     long ageMillis() {
-        return leased == null ? localRead.ageMillis() : 0;
+        return leased == null ? localRead.ageMillis() + hiddenAgeMillis : 0;
     }
 }

@@ -1,36 +1,37 @@
 package io.tenure.gateway;
 
+import io.tenure.model.request.SecondClock;
+import io.tenure.model.status.Published;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.MachineId;
 import io.tenure.protocol.SleepClock;
 import io.tenure.raft.Configuration;
+import io.tenure.raft.Freshness;
+import io.tenure.raft.Member;
+import io.tenure.raft.lease.Lease;
 import io.tenure.stage.Clock;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
 
 /**
- * Decides which requests may rely on a lease, although a machine's clocks can stand still while it is suspended or
- * migrated (docs/internals/lease.md, 17). Only a pause before a request has arrived can make its response stale, so
- * each request is checked once, on arrival. Any thread may ask, and only the Raft agent's thread changes the state.
+ * Decides which requests may rely on a lease, although a machine's clocks can stop while it is suspended or migrated
+ * (docs/internals/lease.md, 17). Only a pause before a request was sent can make its response stale, so each request is
+ * checked once, on arrival. The gateway's thread checks clients, and the Raft agent's thread does all else.
  */
 public final class PauseCheck {
-    private static final long AHEAD_MILLIS_MAX = 50;
-    private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
-    /** The first round trips of a JVM are slow, which must not make a near peer seem distant. */
-    private static final int SAMPLES_MIN = 5;
-
-    private record Distance(long shortestNanos, int samples) {
-        Distance and(Distance other) {
-            return new Distance(
-                    Math.min(shortestNanos, other.shortestNanos), Math.min(SAMPLES_MIN, samples + other.samples));
-        }
-    }
+    /** How far a sender's clock may be ahead of a node that has no lease to compare it with. */
+    private static final long LEAD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Clock clock;
-    private final Map<Integer, Distance> distances = new HashMap<>();
+    private final Published published;
+    private final boolean trustsWallClocks;
+    private final IntToLongFunction peerMachines;
     private final SleepClock sleep;
+    private final Map<Integer, SenderClock> peers = new HashMap<>();
     private final LongAdder jumps = new LongAdder();
     private final LongAdder requestsFromAhead = new LongAdder();
 
@@ -38,25 +39,139 @@ public final class PauseCheck {
     private volatile long handledSleptNanos;
 
     private volatile long pausedAtNanos = Long.MIN_VALUE;
-    private volatile boolean isMajorityNear = true;
 
     /** No other node can be elected while an only voter is paused. */
     private volatile boolean isOnlyVoter;
 
-    public PauseCheck(Clock clock) {
+    /** Whether all voters run on this machine, so that they pause together. */
+    private volatile boolean areAllVotersHere;
+
+    /** The voters if their addresses all belong to this host, and otherwise none. */
+    private List<Integer> localVoters = List.of();
+
+    /**
+     * Creates the check.
+     *
+     * @param trustsWallClocks whether a connection's first request is compared with this node's wall clock, so that it
+     *     can use the lease
+     * @param peerMachines returns the {@link MachineId} in the latest handshake of a peer
+     */
+    public PauseCheck(Clock clock, Published published, boolean trustsWallClocks, IntToLongFunction peerMachines) {
         this.clock = clock;
+        this.published = published;
+        this.trustsWallClocks = trustsWallClocks;
+        this.peerMachines = peerMachines;
         sleep = new SleepClock(clock::nanoTime, clock::wallMillis);
     }
 
-    /**
-     * Returns whether a majority must confirm the reads of a request that arrives now. {@code sentMillis} is the
-     * sender's wall clock, or 0 if the request carries no time.
-     */
-    public boolean needsMajority(long sentMillis) {
+    /** Returns the time to put on a message that is sent now. Any thread may call it. */
+    public long timeMillis() {
+        return sleep.sinceEpochMillis();
+    }
+
+    /** Checks a message that a peer has sent at {@code sentMillis}, or at 0 if it has no time. */
+    public boolean vouches(int peer, long sentMillis, long nowNanos) {
+        long machineId = peerMachines.applyAsLong(peer);
+        SenderClock sender = peers.get(peer);
+        if (sender == null || sender.machineId != machineId) {
+            sender = new SenderClock(machineId);
+            peers.put(peer, sender);
+            locateVoters();
+        }
+        return sentMillis != 0 && check(sender, sentMillis, nowNanos) == SecondClock.VOUCHES;
+    }
+
+    /** Checks a client's request that arrives now. {@code sentMillis} is 0 if it has no time. */
+    SecondClock check(SenderClock sender, long sentMillis) {
+        sender.leadNanos = 0;
+        return sentMillis == 0 ? checkAlone() : check(sender, sentMillis, clock.nanoTime());
+    }
+
+    /** Checks a request that has no second clock, such as one from this node's own ports. */
+    SecondClock checkAlone() {
         if (isOnlyVoter) {
+            return SecondClock.VOUCHES;
+        }
+        return hasJustWoken() ? SecondClock.OBJECTS : SecondClock.IS_ABSENT;
+    }
+
+    private SecondClock check(SenderClock sender, long sentMillis, long nowNanos) {
+        SecondClock alone = checkAlone();
+        if (alone != SecondClock.IS_ABSENT) {
+            return alone;
+        }
+        Lease leaderLease = published.lease();
+        Lease lease = leaderLease == null ? published.readLease() : leaderLease;
+        long sentNanos = sender.onMessage(sentMillis, nowNanos, lease == null ? dataSinceNanos() : lease.startNanos());
+        boolean hasReference = sentNanos != SenderClock.UNKNOWN;
+        if (!hasReference) {
+            // The wall clocks can reveal a pause, but not rule one out: the sender's may be behind by just as much.
+            sentNanos = nowNanos + wallLeadNanos(sentMillis);
+        }
+        sender.leadNanos = Math.max(0, sentNanos - nowNanos);
+        if (sentNanos - (lease == null ? nowNanos + LEAD_NANOS_MAX : lease.endNanos()) >= 0) {
+            if (sender.leadNanos > LEAD_NANOS_MAX) {
+                requestsFromAhead.increment();
+            }
+            return SecondClock.OBJECTS;
+        }
+        return leaderLease != null && (hasReference || trustsWallClocks) && isWitness(sender.machineId)
+                ? SecondClock.VOUCHES
+                : SecondClock.IS_ABSENT;
+    }
+
+    /** The limit keeps a client's absurd time from overflowing. */
+    private long wallLeadNanos(long sentMillis) {
+        long dayMillis = TimeUnit.DAYS.toMillis(1);
+        long wallMillis = clock.wallMillis();
+        return TimeUnit.MILLISECONDS.toNanos(
+                Math.clamp(sentMillis, wallMillis - dayMillis, wallMillis + dayMillis) - wallMillis);
+    }
+
+    /** Returns the time from which the age of this node's data counts. */
+    private long dataSinceNanos() {
+        Freshness freshness = published.freshness();
+        return freshness == null
+                ? Long.MIN_VALUE
+                : freshness.sinceNanos(Long.MAX_VALUE).orElse(Long.MIN_VALUE);
+    }
+
+    /** Whether that machine's clock runs during every pause in which this node could be replaced. */
+    private boolean isWitness(long machineId) {
+        if (machineId == MachineId.NONE || clock.machineId() == MachineId.NONE) {
             return false;
         }
-        return (sentMillis == 0 ? isMajorityNear : isAhead(sentMillis)) || hasJustWoken();
+        return machineId != clock.machineId() || areAllVotersHere;
+    }
+
+    /** Follows a change of the members. */
+    public void locate(int self, Configuration members) {
+        peers.keySet().retainAll(members.ids());
+        isOnlyVoter = members.isQuorum(member -> member == self);
+        boolean areLocal = members.has(self)
+                && members.voters().stream().allMatch(id -> sharesHost(members.member(id), members.member(self)));
+        localVoters = areLocal ? members.voters() : List.of();
+        locateVoters();
+    }
+
+    private static boolean sharesHost(Member member, Member self) {
+        if (member.peerAddress().isEmpty() || self.peerAddress().isEmpty()) {
+            return false;
+        }
+        HostPort address = HostPort.parse(member.peerAddress());
+        return address.namesLoopback()
+                || address.host().equals(HostPort.parse(self.peerAddress()).host());
+    }
+
+    /**
+     * Local addresses may lead to tunnels, and clones of a virtual machine may have one ID, so both must agree. A voter
+     * that has sent nothing has no part in this node's lease.
+     */
+    private void locateVoters() {
+        areAllVotersHere = !localVoters.isEmpty()
+                && localVoters.stream()
+                        .map(peers::get)
+                        .allMatch(voter -> voter == null || voter.machineId == clock.machineId());
     }
 
     /** Whether the wall clock has jumped since the leases and the age of the data were published. */
@@ -64,15 +179,7 @@ public final class PauseCheck {
         return !isHandled(sleep.sleptNanos());
     }
 
-    private boolean isAhead(long sentMillis) {
-        boolean isAhead = sentMillis > clock.wallMillis() + AHEAD_MILLIS_MAX;
-        if (isAhead) {
-            requestsFromAhead.increment();
-        }
-        return isAhead;
-    }
-
-    /** Returns how many requests have come from a client or follower whose clock was ahead of this node's. */
+    /** Returns how many messages have come from a client or follower whose clock was ahead of this node's. */
     public long requestsFromAhead() {
         return requestsFromAhead.sum();
     }
@@ -100,28 +207,5 @@ public final class PauseCheck {
     /** Returns the monotonic time of the last pause. An age that counts from before it may be too low. */
     long pausedAtNanos() {
         return pausedAtNanos;
-    }
-
-    /** Records a round trip. Only the shortest one ever counts, because load can lengthen all recent ones. */
-    public void onRoundTrip(int peer, long nanos) {
-        distances.merge(peer, new Distance(nanos, 1), Distance::and);
-    }
-
-    /**
-     * Decides whether a confirmation is cheap. It needs a majority and the leader, which count as near until they are
-     * measured.
-     */
-    public void locate(int self, int leader, Configuration members) {
-        distances.keySet().retainAll(members.ids());
-        IntPredicate isFar = peer -> isMeasured(peer) && distances.get(peer).shortestNanos >= NEAR_NANOS;
-        IntPredicate isKnown = member -> member == self || isMeasured(member);
-        isOnlyVoter = members.isQuorum(member -> member == self);
-        isMajorityNear =
-                !isFar.test(leader) && (!members.isQuorum(isKnown) || members.isQuorum(isKnown.and(isFar.negate())));
-    }
-
-    private boolean isMeasured(int peer) {
-        Distance distance = distances.get(peer);
-        return distance != null && (distance.samples == SAMPLES_MIN || distance.shortestNanos < NEAR_NANOS);
     }
 }

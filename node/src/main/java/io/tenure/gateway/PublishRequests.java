@@ -74,6 +74,7 @@ final class PublishRequests {
                 sender.scheduleFlush(client);
             }
         }));
+        host.secondClock = client.secondClock;
         submit.accept(host, deciding);
         backpressure.movePause(host, client);
     }

@@ -75,7 +75,7 @@ final class HeldLease {
             limboCommitIndex = commitIndex;
             limboLast = last;
         }
-        return new Lease(term, 0, lease.endNanos(), commitIndex, limbo, OfferedKeys.NONE, prefixes);
+        return new Lease(term, 0, lease.startNanos(), lease.endNanos(), commitIndex, limbo, OfferedKeys.NONE, prefixes);
     }
 
     /** Returns the keys of the uncommitted entries that affect this node's read-lease prefixes. */

@@ -5,7 +5,7 @@ import io.tenure.raft.lease.Release;
 import java.util.List;
 
 /**
- * The Raft messages. They carry durations and opaque sequence numbers, never a wall-clock time
+ * The Raft messages. The core uses only their durations and opaque sequence numbers, never a wall-clock time
  * (docs/internals/lease.md, 1.2).
  */
 public sealed interface Message extends PeerMessage {
@@ -150,6 +150,7 @@ public sealed interface Message extends PeerMessage {
      * @param hint on failure, where the leader should back up to: the last entry up to {@code prev} that may match the
      *     leader's log
      * @param stamp identifies the send time (see {@link Stamps}); 0 for none
+     * @param sentMillis as in {@link ReadIndex}
      */
     record AppendEntryReply(
             long term,
@@ -160,8 +161,28 @@ public sealed interface Message extends PeerMessage {
             long receivedIndex,
             EntryId hint,
             long stamp,
-            Capacity capacity)
+            Capacity capacity,
+            long sentMillis)
             implements Message {
+        /** Creates a reply without a time, as the core does. */
+        public AppendEntryReply(
+                long term,
+                long seq,
+                boolean leaseGranted,
+                boolean success,
+                long matchIndex,
+                long receivedIndex,
+                EntryId hint,
+                long stamp,
+                Capacity capacity) {
+            this(term, seq, leaseGranted, success, matchIndex, receivedIndex, hint, stamp, capacity, 0);
+        }
+
+        public AppendEntryReply withSentMillis(long millis) {
+            return new AppendEntryReply(
+                    term, seq, leaseGranted, success, matchIndex, receivedIndex, hint, stamp, capacity, millis);
+        }
+
         /** Creates a reply without a stamp, which reports only whether the follower is full. */
         public AppendEntryReply(
                 long term,
@@ -217,7 +238,7 @@ public sealed interface Message extends PeerMessage {
      *
      * @param number identifies the request, and is unique across the follower's restarts
      * @param needsMajority whether the response must not rely on the leader's lease
-     * @param sentMillis the sender's wall clock, or 0; the core neither sets nor reads it
+     * @param sentMillis the sender's time, or 0; the core neither sets nor reads it
      */
     record ReadIndex(long term, long number, boolean needsMajority, long sentMillis) implements Message {
         public ReadIndex(long term, long number) {

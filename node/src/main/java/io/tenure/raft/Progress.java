@@ -59,13 +59,7 @@ final class Progress {
     /** The snapshot transfer, or null. A follower needs one if it lacks compacted entries or is out of memory. */
     private SnapshotSending sending;
 
-    /** The number that the follower put on its latest reply for the leader to echo (see {@link Stamps}), or 0. */
-    private long stamp;
-
-    /**
-     * When {@link #stamp} arrived, or slightly later, but never earlier. The leader counts a read lease from this time.
-     */
-    private long stampReceivedNanos;
+    final ReceivedStamps stamps = new ReceivedStamps();
 
     /** The index that a learner must reach next: the leader's last index at {@link #goalNanos}. */
     private long goalIndex;
@@ -108,14 +102,6 @@ final class Progress {
 
     boolean isProbing() {
         return probing;
-    }
-
-    long stamp() {
-        return stamp;
-    }
-
-    long stampReceivedNanos() {
-        return stampReceivedNanos;
     }
 
     /** Whether the follower last reported a full disk or full memory, in which case it drops new writes. */
@@ -206,11 +192,6 @@ final class Progress {
         diskFull = reply.capacity().full();
         diskRoom = reply.capacity().diskRoom();
         lagging = reply.capacity().lagging();
-        // Keep the latest stamp, not the highest: a restarted follower numbers its replies from a random value.
-        if (reply.stamp() > 0) {
-            stamp = reply.stamp();
-            stampReceivedNanos = now;
-        }
     }
 
     SnapshotSending sending() {

@@ -183,16 +183,17 @@ final class Replication {
     }
 
     /**
-     * Returns the echo of the follower's latest reply, or null if no reply had a stamp ({@link Stamps}) or the commit
-     * index may be outdated. It grants a read lease only if the message reaches the log's end, so that the follower has
-     * every committed entry.
+     * Returns the echo of one of the follower's replies, or null if none may be echoed ({@link ReceivedStamps}) or the
+     * commit index may be outdated. It grants a read lease only if the message reaches the log's end, so that the
+     * follower has every committed entry.
      */
     private Message.Echo echoFor(Progress follower, long lastIndex) {
-        if (follower.stamp() == 0 || !isCommitIndexCurrent.getAsBoolean()) {
+        follower.stamps.confirmBy(lease, node.now);
+        if (follower.stamps.echoable() == 0 || !isCommitIndexCurrent.getAsBoolean()) {
             return null;
         }
         boolean grants = lastIndex == node.log.lastIndex() && holders.grant(follower);
-        return new Message.Echo(follower.stamp(), offers.committedOrOffered(), grants);
+        return new Message.Echo(follower.stamps.echoable(), offers.committedOrOffered(), grants);
     }
 
     /**

@@ -15,10 +15,10 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * With {@code quorumReads}, without a lease, or if the machine may have been paused, holds each administrative request
- * back until a majority has confirmed the leader. A deposed leader would otherwise report outdated users or members.
- * The request is served only afterwards, so a refusal still means that nothing was changed. Confined to the Raft
- * agent's thread.
+ * With {@code quorumReads}, without a lease, or if no second clock vouches for the lease, holds each administrative
+ * request back until a majority has confirmed the leader. A deposed leader would otherwise report outdated users or
+ * members. The request is served only afterwards, so a refusal still means that nothing was changed. Confined to the
+ * Raft agent's thread.
  */
 final class AdminConfirmations {
     private final Raft raft;
@@ -44,7 +44,10 @@ final class AdminConfirmations {
         boolean onlyWaits =
                 !hasCommitted && MemberRequests.isChange(call.request().getMembers());
         boolean hasLostLease = hasCommitted && raft.role() == Role.LEADER && raft.lease() == null;
-        boolean needsMajority = quorumReads || hasLostLease || TicketBits.needsMajority(call.ticket());
+        // The members that a follower or a new leader reports do not rest on a lease.
+        boolean usesLease =
+                raft.role() == Role.LEADER && (hasCommitted || call.request().hasUsers());
+        boolean needsMajority = quorumReads || hasLostLease || (usesLease && TicketBits.needsMajority(call.ticket()));
         if (needsMajority && !onlyWaits && !call.request().getMembers().getInit()) {
             unconfirmed.put(call.ticket(), call);
             step.accept(new Input.Read(call.ticket(), Entry.NO_KEY));

@@ -202,7 +202,7 @@ final class RaftAgent implements Stage {
         sideMessages.forEach(this::onSideMessage);
         sideMessages.clear();
         for (Input input : inputs) {
-            step(input);
+            step(input instanceof Input.Receive received ? checkClock(received) : input);
         }
         inputs.clear();
         tickIfDue(); // After a long pause, a leader must step down before it accepts writes.
@@ -310,13 +310,23 @@ final class RaftAgent implements Stage {
     }
 
     private void receive(int from, PeerMessage message) {
-        if (message instanceof Message.ReadIndex read && pauses.needsMajority(read.sentMillis())) {
-            inputs.add(new Input.Receive(from, new Message.ReadIndex(read.term(), read.number(), true, 0)));
-        } else if (message instanceof Message forCore) {
+        if (message instanceof Message forCore) {
             inputs.add(new Input.Receive(from, forCore));
         } else {
             sideMessages.add(new SideMessage(from, message));
         }
+    }
+
+    /** Marks a message if its sender's clock shows that it was sent during this leader's lease. */
+    private Input checkClock(Input.Receive received) {
+        long sentMillis = switch (received.message()) {
+            case Message.AppendEntryReply reply -> reply.sentMillis();
+            case Message.ReadIndex read -> read.sentMillis();
+            default -> 0;
+        };
+        return pauses.vouches(received.from(), sentMillis, now)
+                ? new Input.Receive(received.from(), received.message(), true)
+                : received;
     }
 
     private void onSideMessage(SideMessage side) {
@@ -334,10 +344,7 @@ final class RaftAgent implements Stage {
                 step(health.measured());
             }
             published.setRoundTripNanos(health.ownRoundTripNanos());
-            if (side.message instanceof Pong && published.roundTripNanos().containsKey(side.from)) {
-                pauses.onRoundTrip(side.from, published.roundTripNanos().get(side.from));
-                pauses.locate(self, raft.leader(), raft.configuration());
-            }
+
             members.confirming().predict(raft.configuration(), placement);
         }
     }
@@ -456,7 +463,7 @@ final class RaftAgent implements Stage {
     private void publishMembers() {
         if (members.publisher().publish(raft.members())) {
             placement.follow(raft.configuration());
-            pauses.locate(self, raft.leader(), raft.configuration());
+            pauses.locate(self, raft.configuration());
             members.confirming().predict(raft.configuration(), placement);
             snapshots.follow(raft.members().current(), self);
         }
@@ -502,11 +509,14 @@ final class RaftAgent implements Stage {
         queues.sender().flush();
     }
 
-    /** Like the SDK, a follower reveals to the leader that its machine was paused. */
+    /** Like the SDK, a follower sends its time, which reveals a pause of the leader's machine. */
     private Message withTime(Message message) {
-        return message instanceof Message.ReadIndex read
-                ? new Message.ReadIndex(read.term(), read.number(), read.needsMajority(), clock.wallMillis())
-                : message;
+        return switch (message) {
+            case Message.AppendEntryReply reply -> reply.withSentMillis(pauses.timeMillis());
+            case Message.ReadIndex read ->
+                new Message.ReadIndex(read.term(), read.number(), read.needsMajority(), pauses.timeMillis());
+            default -> message;
+        };
     }
 
     private static boolean isRpc(Message message) {

@@ -3,6 +3,7 @@ package io.tenure.server;
 import io.tenure.api.http.HttpPort;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.protocol.MachineId;
 import io.tenure.replica.history.HistoryStage;
 import io.tenure.stage.Clock;
 import io.tenure.transport.ClientMemory;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * What a process has once, however many replicas it hosts: the event loops, background threads and the memory budget.
  */
 public final class ProcessResources implements AutoCloseable {
-    final Clock clock = new Clock.OfMachine();
+    final Clock clock = new Clock.OfMachine(MachineId.current());
 
     /**
      * The executor for long work outside the stages, such as filling the key table and freeing the space of deleted

@@ -4,7 +4,7 @@ package io.tenure.stage;
 @FunctionalInterface
 public interface Clock {
     /** The clocks of this machine. */
-    final class OfMachine implements Clock {
+    record OfMachine(long machineId) implements Clock {
         @Override
         public long nanoTime() {
             return System.nanoTime();
@@ -25,5 +25,10 @@ public interface Clock {
     /** Returns the wall clock's time. Unless it is overridden, that clock is never set, and stops with the other. */
     default long wallMillis() {
         return Math.floorDiv(nanoTime(), 1_000_000);
+    }
+
+    /** Returns the ID of the machine that has these clocks, or 0 if it is unknown. */
+    default long machineId() {
+        return 0;
     }
 }

@@ -111,7 +111,7 @@ final class NodeRun {
         switch (event) {
             case Event.Deliver deliver -> {
                 if (!isRepeatedRead(deliver.message())) {
-                    turn(new Input.Receive(deliver.from(), deliver.message()));
+                    turn(new Input.Receive(deliver.from(), deliver.message(), true));
                 }
             }
             case Event.Timeout _ -> onTimeout();

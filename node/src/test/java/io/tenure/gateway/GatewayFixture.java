@@ -12,6 +12,7 @@ import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.PlacementState;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -64,7 +65,7 @@ public final class GatewayFixture {
     public final ClientGateway gateway;
     public long nowNanos = 1_000_000_000;
     private final Clock clock = () -> nowNanos;
-    private final PauseCheck pauses = new PauseCheck(clock);
+    private final PauseCheck pauses = new PauseCheck(clock, published, false, peer -> MachineId.NONE);
     final List<Input.Transfer> transfers = new ArrayList<>();
     final PlacementState placement = published.placement();
     public volatile Users users = Users.NONE;
@@ -79,12 +80,16 @@ public final class GatewayFixture {
     public Query lastQuery;
     public final Deque<TransactionRequest> transactions = new ArrayDeque<>();
 
-    /** Leases serve all reads only if the peers are far away. */
-    private void placePeersFarAway() {
-        for (int i = 0; i < 10; i++) {
-            pauses.onRoundTrip(2 * (i % 2), 80_000_000);
-        }
-        pauses.locate(1, 1, Configuration.ofVoters(List.of(0, 1, 2)));
+    /**
+     * The time of a client whose clock has stopped. It vouches for every lease, so the other rules must keep its reads
+     * fresh.
+     */
+    public static final long STOPPED_CLOCK_MILLIS = 1;
+
+    /** Pretends that the client has sent {@link #STOPPED_CLOCK_MILLIS} before any lease began. */
+    public static GatewayClient connectedLongAgo(GatewayClient client) {
+        client.clock.onMessage(STOPPED_CLOCK_MILLIS, Long.MIN_VALUE / 4, Long.MIN_VALUE);
+        return client;
     }
 
     /** A connection that records the calls that it gets. */
@@ -142,7 +147,8 @@ public final class GatewayFixture {
                 return map.containsKey(text) ? KeyValue.of(text, map.get(text)) : null;
             }
         };
-        placePeersFarAway();
+        // An only voter needs no second clock. PauseCheckTest has the other cases.
+        pauses.locate(1, Configuration.ofVoters(List.of(1)));
         gateway = new ClientGateway(
                 cluster,
                 clock,
@@ -188,7 +194,8 @@ public final class GatewayFixture {
     }
 
     public void lease() {
-        published.setLease(new Lease(published.status().term(), 0, nowNanos + 350_000_000, 10, Lease.Limbo.NONE));
+        published.setLease(
+                new Lease(published.status().term(), 0, nowNanos, nowNanos + 350_000_000, 10, Lease.Limbo.NONE));
     }
 
     /** Takes all requests out of the ring, as the core would. */

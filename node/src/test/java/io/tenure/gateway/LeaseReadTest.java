@@ -87,7 +87,7 @@ class LeaseReadTest {
 
     @Test
     void aLeaseReadFailsForAKeyWithAPossiblyCommittedWrite() {
-        published = new Lease(4, 0, END_NANOS, 10, Lease.Limbo.of(new long[] {KeyHash.of("x")}));
+        published = new Lease(4, 0, 0, END_NANOS, 10, Lease.Limbo.of(new long[] {KeyHash.of("x")}));
 
         assertThat(read("x")).isFalse();
         assertThat(read("y")).isTrue();
@@ -95,7 +95,7 @@ class LeaseReadTest {
 
     @Test
     void aLeaseReadFailsWhileAllKeysAreBlocked() {
-        published = new Lease(4, 0, END_NANOS, 10, Lease.Limbo.ALL);
+        published = new Lease(4, 0, 0, END_NANOS, 10, Lease.Limbo.ALL);
 
         assertThat(read("y")).isFalse();
     }
@@ -248,6 +248,6 @@ class LeaseReadTest {
     }
 
     private static Lease lease(long term, long epoch, long endNanos, long floor) {
-        return new Lease(term, epoch, endNanos, floor, Lease.Limbo.NONE);
+        return new Lease(term, epoch, 0, endNanos, floor, Lease.Limbo.NONE);
     }
 }

@@ -111,7 +111,7 @@ final class LimboTest {
      * uncommitted entry writes.
      */
     @Test
-    void theFirstLeaseServesReadsThatWereWaiting() {
+    void aReadOutsideLimboDoesNotWaitForTheFirstCommit() {
         TestNode leader = electedWithOldEntries(Tuning.of(3));
         long read = leader.read("other");
         long inLimbo = leader.read("last");
@@ -123,23 +123,22 @@ final class LimboTest {
         leader.advanceMillis(300);
         Peers.ackLast(leader, 1);
         assertThat(leader.raft().commitIndex()).isEqualTo(5);
+        Peers.ackLast(leader, 1);
         assertThat(leader.ready)
                 .containsExactly(
-                        new Output.Ready(read, 1), new Output.Ready(byQuorum, 5), new Output.Ready(inLimbo, 5));
+                        new Output.Ready(read, 1), new Output.Ready(inLimbo, 5), new Output.Ready(byQuorum, 5));
     }
 
-    /** A lease that was valid at the last clock reading may have ended before the read arrived. */
+    /** The lease may have ended unnoticed before the read arrived. */
     @Test
-    void aReadNeedsALeaseCheckAfterItsArrival() {
+    void suchAReadNeedsAMajorityAfterItsArrival() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         long read = leader.read("other");
+        leader.advanceMillis(1);
+        assertThat(leader.isLeased()).isTrue();
         assertThat(leader.outcomeOf(read)).isEqualTo("WAITING");
-        assertThat(leader.raft().wakeAtNanos()).isEqualTo(leader.now + 1);
-        leader.now = leader.usableLease().endNanos();
-        leader.tick();
-        assertThat(leader.outcomeOf(read)).as("the lease has ended").isEqualTo("WAITING");
         Peers.ackLast(leader, 1);
-        assertThat(leader.outcomeOf(read)).as("a new one").isEqualTo("READY");
+        assertThat(leader.outcomeOf(read)).isEqualTo("READY");
     }
 
     /**

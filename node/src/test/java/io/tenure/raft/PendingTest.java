@@ -51,13 +51,13 @@ final class PendingTest {
     @Test
     void readsThatArriveTogetherShareOneReadIndexRound() {
         LeaderReads reads = readsOf(node);
-        reads.add(1, Entry.NO_KEY);
-        reads.add(2, Entry.NO_KEY);
-        assertThat(reads.needsRound(false)).isTrue();
-        reads.startRound(7, 100);
-        assertThat(reads.needsRound(false)).isFalse();
-        reads.add(3, Entry.NO_KEY);
-        reads.startRound(8, 101);
+        reads.add(1, false);
+        reads.add(2, false);
+        assertThat(reads.needsRound(false, true)).isTrue();
+        reads.startRound(7, 100, true);
+        assertThat(reads.needsRound(false, true)).isFalse();
+        reads.add(3, false);
+        reads.startRound(8, 101, true);
         reads.onQuorum(6);
         assertThat(output.ready()).isEmpty();
         reads.onQuorum(7);
@@ -70,9 +70,9 @@ final class PendingTest {
     @Test
     void pendingReadsAreRefusedWhenLeadershipIsLost() {
         LeaderReads reads = readsOf(node);
-        reads.add(1, Entry.NO_KEY);
-        reads.startRound(7, 100);
-        reads.add(2, Entry.NO_KEY);
+        reads.add(1, false);
+        reads.startRound(7, 100, true);
+        reads.add(2, false);
         reads.onLeadershipLost();
         reads.onLeadershipLost();
         assertThat(output.refused())

@@ -139,7 +139,7 @@ final class TestNode {
     }
 
     void receive(int from, Message message) {
-        turn(new Input.Receive(from, message));
+        turn(new Input.Receive(from, message, true));
     }
 
     void tick() {

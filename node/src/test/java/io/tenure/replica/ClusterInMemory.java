@@ -10,8 +10,11 @@ import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.GatewayClient;
+import io.tenure.gateway.GatewayFixture;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.MachineId;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -28,6 +31,7 @@ import io.tenure.raft.Role;
 import io.tenure.replica.history.HistoryStage;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
+import io.tenure.sim.world.DirectRequest;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
@@ -103,7 +107,7 @@ final class ClusterInMemory {
                                     return usableBytes;
                                 }
                             }),
-                            () -> now - sleptNanos,
+                            new OwnClock(),
                             random.split(),
                             new Dependencies.Bounds(memory, TableHash.seeded(0)),
                             this::connect,
@@ -111,6 +115,18 @@ final class ClusterInMemory {
                             Runnable::run,
                             new Dependencies.Tls(true, Map.of()),
                             history));
+        }
+
+        private final class OwnClock implements Clock {
+            @Override
+            public long nanoTime() {
+                return now - sleptNanos;
+            }
+
+            @Override
+            public long machineId() {
+                return MachineId.of("node " + id);
+            }
         }
 
         /** Converts a stage's timer from this node's clock to the cluster's. */
@@ -319,12 +335,16 @@ final class ClusterInMemory {
                 .getSession();
     }
 
-    /** Sends a request to one node. The returned supplier runs the cluster until the response arrives. */
+    /**
+     * Sends a request to one node. The returned supplier runs the cluster until the response arrives. With
+     * {@link GatewayFixture#STOPPED_CLOCK_MILLIS}, a lease may serve it.
+     */
     Supplier<ClientReply> send(int id, Identity identity, ClientRequest.Builder request) {
         List<ClientReply> replies = new ArrayList<>();
         ClientGateway gateway = node(id).gateway();
-        gateway.onRequest(
-                gateway.connect(new Caller(Caller.Port.CLIENT, "test", identity), replies::add), request.build());
+        DirectRequest connection = new DirectRequest(replies::add);
+        GatewayClient client = gateway.connect(new Caller(Caller.Port.CLIENT, "test", identity), connection);
+        gateway.onRequest(GatewayFixture.connectedLongAgo(client), request.build());
         return () -> {
             await(() -> !replies.isEmpty());
             return replies.get(0);

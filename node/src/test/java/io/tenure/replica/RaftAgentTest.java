@@ -27,6 +27,7 @@ import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.model.status.PlacementState;
 import io.tenure.model.status.Published;
 import io.tenure.model.status.RenewalCounts;
+import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -426,8 +427,11 @@ final class RaftAgentTest {
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
                 new LeaderPlacement(settings, new PlacementState(), queues.sender()),
                 new ConfirmingNodes(settings, false, published));
-        RaftAgent.Observers observers =
-                new RaftAgent.Observers(snapshots, published, new PauseCheck(clock::get), new Silent());
+        RaftAgent.Observers observers = new RaftAgent.Observers(
+                snapshots,
+                published,
+                new PauseCheck(clock::get, published, false, peer -> MachineId.NONE),
+                new Silent());
         return new RaftAgent(settings, state, members, observers, clock::get, queues);
     }
 

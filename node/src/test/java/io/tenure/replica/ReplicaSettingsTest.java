@@ -3,6 +3,7 @@ package io.tenure.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.gateway.GatewayFixture;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -116,7 +117,7 @@ final class ReplicaSettingsTest {
                         node,
                         Identity.UNSECURED,
                         ClientRequest.newBuilder()
-                                .setSentMillis(cluster.clock().wallMillis())
+                                .setSentMillis(GatewayFixture.STOPPED_CLOCK_MILLIS)
                                 .setGet(get))
                 .get();
     }

@@ -8,6 +8,7 @@ import static io.tenure.security.TestUsers.identityOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.gateway.GatewayFixture;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.ClientReply;
@@ -80,7 +81,7 @@ final class RevocationTest {
                 cluster.send(
                         follower,
                         identityOf(WRITER),
-                        get(ReadMode.LEASE).setSentMillis(cluster.clock().wallMillis())),
+                        get(ReadMode.LEASE).setSentMillis(GatewayFixture.STOPPED_CLOCK_MILLIS)),
                 cluster.send(follower, identityOf(WRITER), get(ReadMode.QUORUM)));
 
         assertThat(replies).map(Supplier::get).map(ClientReply::getOutcome).containsOnly(Outcome.BUSY);

@@ -62,6 +62,7 @@ public final class ClientLink implements Link {
             .setProtocolVersion(ProtocolVersion.CURRENT)
             .setRole(ConnectionRole.CLIENT)
             .setTakesKeepalives(true)
+            .setMachineId(MachineId.current())
             .build();
     private static final int REPLY_BYTES_MAX = Limits.clientFrameBytesMax(Limits.VALUE_BYTES_MAX_HIGHEST);
 

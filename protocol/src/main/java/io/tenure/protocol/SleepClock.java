@@ -23,6 +23,8 @@ public final class SleepClock {
 
     private volatile long sleptNanos;
 
+    private final long firstOffsetNanos;
+
     /** Uses the clocks of this machine. */
     public SleepClock() {
         this(System::nanoTime, System::currentTimeMillis);
@@ -32,7 +34,13 @@ public final class SleepClock {
         this.monotonicNanos = monotonicNanos;
         this.wallMillis = wallMillis;
         long beforeNanos = monotonicNanos.getAsLong();
-        offsetNanos = wallNanos() - beforeNanos;
+        firstOffsetNanos = wallNanos() - beforeNanos;
+        offsetNanos = firstOffsetNanos;
+    }
+
+    /** Returns what the wall clock would show if it had never been set back since this clock was created. */
+    public long sinceEpochMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos() + firstOffsetNanos);
     }
 
     public long nowNanos() {

@@ -18,6 +18,7 @@ import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
@@ -78,10 +79,13 @@ public class LeaseReadBenchmark extends Forked {
         StateMachine store = new StateMachine();
         keys.forEach(key -> store.load(KeyValue.of(key, Writes.value(valueBytes))));
         store.finishLoad(Writes.KEYS);
-        long endNanos = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+        // The lease begins in the future, so that the client's first request counts as one from before it.
+        long startNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        long endNanos = startNanos + TimeUnit.HOURS.toNanos(1);
         Lease.Limbo others = Lease.Limbo.of(
                 LongStream.range(0, limbo).map(i -> KeyHash.of("other:" + i)).toArray());
-        AtomicReference<Lease> lease = new AtomicReference<>(new Lease(Writes.TERM, 1, endNanos, 1, others));
+        AtomicReference<Lease> lease =
+                new AtomicReference<>(new Lease(Writes.TERM, 1, startNanos, endNanos, 1, others));
         NodeStatus status = new NodeStatus(
                 Role.LEADER,
                 Writes.TERM,
@@ -113,7 +117,8 @@ public class LeaseReadBenchmark extends Forked {
                 new ReplicaView(
                         store,
                         published,
-                        new PauseCheck(new Clock.OfMachine()),
+                        new PauseCheck(
+                                new Clock.OfMachine(MachineId.current()), published, false, peer -> MachineId.NONE),
                         0.01,
                         () -> "",
                         Map.of(),
@@ -132,6 +137,7 @@ public class LeaseReadBenchmark extends Forked {
                         .setGet(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
                         .build())
                 .toArray(ClientRequest[]::new);
+        gateway.onRequest(client, requests[0]);
     }
 
     /** Measures only the lease check and the lookup. */
@@ -166,6 +172,11 @@ public class LeaseReadBenchmark extends Forked {
         @Override
         public void send(ClientReply reply) {
             last = reply;
+        }
+
+        @Override
+        public long machineId() {
+            return MachineId.of("another machine");
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.tenure.bench.process;
 import com.google.protobuf.MessageLite;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.MachineId;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -47,6 +48,11 @@ public final class NodeConnection implements Closeable {
 
     /** Connects with a socket from {@code sockets}, which may use TLS. */
     NodeConnection(HostPort address, Duration timeout, SocketFactory sockets) throws IOException {
+        this(address, timeout, sockets, MachineId.current());
+    }
+
+    /** Connects like a client on the machine with this {@link MachineId}. */
+    NodeConnection(HostPort address, Duration timeout, SocketFactory sockets, long machineId) throws IOException {
         socket = sockets.createSocket();
         try {
             socket.setTcpNoDelay(true);
@@ -57,6 +63,7 @@ public final class NodeConnection implements Closeable {
             write(Hello.newBuilder()
                     .setProtocolVersion(ProtocolVersion.CURRENT)
                     .setRole(ConnectionRole.CLIENT)
+                    .setMachineId(machineId)
                     .build());
             HelloReply hello = HelloReply.parseFrom(read());
             if (!hello.getAccepted()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.bench.relay.Cut;
 import io.tenure.bench.relay.LinkConditions;
 import io.tenure.bench.relay.RelayNet;
+import io.tenure.protocol.MachineId;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,8 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Suspends nodes like virtual machines: the process and its monotonic clock stop, and its peers lose contact. The wall
@@ -58,9 +60,13 @@ final class Hypervisor implements NodeEnvironment, AutoCloseable {
         stopsWallClock = true;
     }
 
-    /** Puts the nodes into different regions. Call it before they start. */
+    boolean stopsWallClocks() {
+        return stopsWallClock;
+    }
+
+    /** Puts the nodes 10 ms apart. Call it before they start. */
     void moveApart() {
-        delay = Duration.ofMillis(3);
+        delay = Duration.ofMillis(5);
         reconnect();
     }
 
@@ -95,14 +101,24 @@ final class Hypervisor implements NodeEnvironment, AutoCloseable {
 
     @Override
     public List<String> command(int id, List<String> usual) {
-        return Stream.concat(
-                        Stream.of(
-                                "env",
-                                "LD_PRELOAD=" + library(),
-                                "STOPPED_CLOCK_FILE=" + clockFile(id),
-                                "STOPS_WALL_CLOCK=" + stopsWallClock),
-                        usual.stream())
-                .toList();
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "LD_PRELOAD=" + library(),
+                "STOPPED_CLOCK_FILE=" + clockFile(id),
+                "STOPS_WALL_CLOCK=" + stopsWallClock,
+                usual.getFirst(),
+                "-D" + MachineId.PROPERTY + "=" + machineOf(id)));
+        command.addAll(usual.subList(1, usual.size()));
+        return command;
+    }
+
+    static String machineOf(int id) {
+        return "machine" + id;
+    }
+
+    /** Returns the wall clock of a node's machine, if that stops in a suspension. */
+    long stoppingClockMillis(int id) {
+        return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(hiddenNanos[id]);
     }
 
     void suspend(ProcessCluster cluster, int id) throws IOException, InterruptedException {

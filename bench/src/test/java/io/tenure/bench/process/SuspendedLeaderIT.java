@@ -8,6 +8,8 @@ import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.redis.RespClient;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.ReadMode;
@@ -23,16 +25,16 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -50,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 final class SuspendedLeaderIT {
     private static final String OLD = "old-value";
+    private static final String PAUSED_CLIENT = "a client on another machine that pauses too";
     private static final int CONTROL_TRIALS_MAX = 10;
     private static final int PINGS_TO_MEASURE = 5;
     /** The lease is long, so that even a busy machine serves the requests before it ends. */
@@ -65,6 +68,8 @@ final class SuspendedLeaderIT {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private Hypervisor hypervisor;
     private ProcessCluster cluster;
+    private boolean pausesAClientToo;
+    private final Map<String, ConnectedClient> clients = new LinkedHashMap<>();
 
     @BeforeEach
     void prepare() throws IOException, InterruptedException {
@@ -75,51 +80,55 @@ final class SuspendedLeaderIT {
     @AfterEach
     void stop() {
         threads.shutdownNow();
+        CloseHelper.closeAll(clients.values());
         CloseHelper.closeAll(cluster, hypervisor);
     }
 
     @Test
-    void theWallClockRevealsThePauseEvenFarFromTheMajority() throws Exception {
+    @Tag("long")
+    void nothingIsStaleAfterASleepThatTheWallClockShows() throws Exception {
         hypervisor.moveApart();
-        start(false);
-        awaitPings(count -> count > PINGS_TO_MEASURE, "+Inf");
+        start();
         assertNoPortIsStale();
     }
 
     @Test
-    void aNearMajorityCoversAPauseOfAllClocks() throws Exception {
+    void nothingIsStaleAfterAPauseOfAllClocksInANewClusterOnLoopback() throws Exception {
         hypervisor.stopWallClocksToo();
-        start(false);
-        awaitPings(count -> count > 0, "0.002");
+        start();
+        assertNoPortIsStale();
+    }
+
+    @Test
+    void nothingIsStaleAfterAPauseOfAllClocksFarFromTheMajority() throws Exception {
+        hypervisor.stopWallClocksToo();
+        hypervisor.moveApart();
+        start();
+        awaitPings();
         assertNoPortIsStale();
     }
 
     @Test
     @Tag("long")
-    void quorumReadsCoverAPauseOfAllClocksFarFromTheMajority() throws Exception {
+    void quorumReadsAlsoCoverTwoMachinesThatPauseTogether() throws Exception {
         hypervisor.stopWallClocksToo();
-        hypervisor.moveApart();
-        start(true);
-        awaitPings(count -> count > PINGS_TO_MEASURE, "+Inf");
+        pausesAClientToo = true;
+        start("quorumReads: true");
         assertNoPortIsStale();
     }
 
-    /**
-     * The assumption that remains. It is also the negative control, which shows that each probe can find a stale
-     * response.
-     */
+    /** The assumption that remains. It is also the negative control, which shows that a trial can find a stale read. */
     @Test
     @Tag("long")
-    void otherwiseOnlyTheTimeOfTheSdkRevealsThatPause() throws Exception {
+    void otherwiseAClientThatPausesTogetherWithTheLeaderGetsAStaleRead() throws Exception {
         hypervisor.stopWallClocksToo();
-        hypervisor.moveApart();
-        start(false);
-        awaitPings(count -> count > PINGS_TO_MEASURE, "+Inf");
-        Set<String> neverStale = probes(0).stream().map(Probe::name).collect(Collectors.toCollection(TreeSet::new));
-        for (int trial = 0; trial < CONTROL_TRIALS_MAX && neverStale.size() > 1; trial++) {
-            staleProbes().forEach(neverStale::remove);
+        pausesAClientToo = true;
+        start();
+        List<String> stale = List.of();
+        for (int trial = 0; trial < CONTROL_TRIALS_MAX && stale.isEmpty(); trial++) {
+            stale = staleProbes();
         }
-        assertThat(neverStale).containsExactly("client port, with the time");
+        assertThat(stale).containsExactly(PAUSED_CLIENT);
     }
 
     private void assertNoPortIsStale() throws Exception {
@@ -128,22 +137,21 @@ final class SuspendedLeaderIT {
         }
     }
 
-    /** Waits until each node has counted enough round trips of at most so many seconds to one of its peers. */
-    private void awaitPings(LongPredicate isEnough, String secondsMax) throws InterruptedException {
-        Pattern bucket = Pattern.compile(
-                "peer_round_trip_time_seconds_bucket\\{.*le=\"" + Pattern.quote(secondsMax) + "\"} (\\d+)");
+    /** Waits until each node has measured its distance to a peer. */
+    private void awaitPings() throws InterruptedException {
+        Pattern bucket = Pattern.compile("peer_round_trip_time_seconds_bucket\\{.*le=\"[+]Inf\"} (\\d+)");
         for (int id : cluster.ids()) {
             Await.until(
                     () -> bucket.matcher(Assertions.assertDoesNotThrow(() -> http(id, "/metrics")))
                             .results()
-                            .anyMatch(found -> isEnough.test(Long.parseLong(found.group(1)))),
+                            .anyMatch(found -> Long.parseLong(found.group(1)) > PINGS_TO_MEASURE),
                     () -> "node " + id + " has not measured its peers");
         }
     }
 
-    private void start(boolean quorumReads) throws IOException, InterruptedException {
+    private void start(String... moreSettings) throws IOException, InterruptedException {
         List<String> settings = new ArrayList<>(TIMING);
-        settings.add("quorumReads: " + quorumReads);
+        settings.addAll(List.of(moreSettings));
         cluster = new ProcessCluster(ClassArchive.plan(Hypervisor.NODES, directory, settings), hypervisor);
         cluster.startAll();
         cluster.awaitEqual(Await.TIMEOUT);
@@ -170,10 +178,54 @@ final class SuspendedLeaderIT {
     }
 
     private Integer leaderThatServesAllProbes() {
-        return cluster.leader()
-                .map(ProcessCluster.Leader::id)
-                .filter(id -> showingOldState(id).size() == probes(id).size())
-                .orElse(null);
+        Integer id = cluster.leader().map(ProcessCluster.Leader::id).orElse(null);
+        if (id == null) {
+            return null;
+        }
+        Assertions.assertDoesNotThrow(() -> connectClients(id));
+        // A connection's first reads make a majority confirm its time, so that the next ones can use the lease.
+        boolean servesAll = IntStream.range(0, 3)
+                .allMatch(_ -> showingOldState(id).size() == probes(id).size());
+        return servesAll ? id : null;
+    }
+
+    private void connectClients(int id) throws IOException {
+        CloseHelper.closeAll(clients.values());
+        LongSupplier stopping = () -> hypervisor.stoppingClockMillis(id);
+        clients.put("a client with the right time", new ConnectedClient(id, "other", System::currentTimeMillis));
+        clients.put(
+                "a client that is a minute behind",
+                new ConnectedClient(id, "other", () -> System.currentTimeMillis() - 60_000));
+        if (hypervisor.stopsWallClocks()) {
+            clients.put("a client on the same machine", new ConnectedClient(id, Hypervisor.machineOf(id), stopping));
+        }
+        if (pausesAClientToo) {
+            clients.put(PAUSED_CLIENT, new ConnectedClient(id, "other", stopping));
+        }
+    }
+
+    /** Sends what the SDK sends, but stays with its node. */
+    private final class ConnectedClient implements AutoCloseable {
+        private final NodeConnection node;
+        private final LongSupplier timeMillis;
+
+        ConnectedClient(int id, String machine, LongSupplier timeMillis) throws IOException {
+            this.timeMillis = timeMillis;
+            node = new NodeConnection(
+                    HostPort.parse(cluster.address(id)),
+                    Await.TIMEOUT,
+                    SocketFactory.getDefault(),
+                    MachineId.of(machine));
+        }
+
+        String read() throws IOException {
+            return get(node, ReadMode.LEASE, timeMillis.getAsLong());
+        }
+
+        @Override
+        public void close() throws IOException {
+            node.close();
+        }
     }
 
     /**
@@ -194,7 +246,7 @@ final class SuspendedLeaderIT {
 
     private List<Probe> probes(int id) {
         int redis = hypervisor.redisPort(id);
-        return List.of(
+        List<Probe> probes = new ArrayList<>(List.of(
                 new Probe("client port, LEASE", () -> get(id, ReadMode.LEASE, 0), OLD),
                 new Probe("client port, with the time", () -> get(id, ReadMode.LEASE, System.currentTimeMillis()), OLD),
                 new Probe("client port, FOLLOWER", () -> get(id, ReadMode.FOLLOWER, 0), OLD),
@@ -206,7 +258,9 @@ final class SuspendedLeaderIT {
                 new Probe("GET at the cluster port", () -> redis(hypervisor.redisClusterPort(id), "GET", "key"), OLD),
                 new Probe("HTTP key", () -> http(id, "/keys/key"), OLD),
                 new Probe("HTTP listing", () -> http(id, "/keys?prefix=key"), OLD),
-                new Probe("HTTP leader", () -> http(id, "/leader"), "this node leads"));
+                new Probe("HTTP leader", () -> http(id, "/leader"), "this node leads")));
+        clients.forEach((name, client) -> probes.add(new Probe(name, client::read, OLD)));
+        return probes;
     }
 
     private TenureClient connect(Stream<Integer> ids) {
@@ -216,15 +270,19 @@ final class SuspendedLeaderIT {
 
     private String get(int id, ReadMode mode, long sentMillis) throws IOException {
         try (NodeConnection node = new NodeConnection(cluster.clientPort(id), Await.TIMEOUT)) {
-            node.send(ClientRequest.newBuilder()
-                    .setId(1)
-                    .setSentMillis(sentMillis)
-                    .setGet(GetRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("key"))
-                            .setMode(mode))
-                    .build());
-            return node.receive().getValue().toStringUtf8();
+            return get(node, mode, sentMillis);
         }
+    }
+
+    private static String get(NodeConnection node, ReadMode mode, long sentMillis) throws IOException {
+        node.send(ClientRequest.newBuilder()
+                .setId(1)
+                .setSentMillis(sentMillis)
+                .setGet(GetRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("key"))
+                        .setMode(mode))
+                .build());
+        return node.receive().getValue().toStringUtf8();
     }
 
     private String range(int id) throws IOException {

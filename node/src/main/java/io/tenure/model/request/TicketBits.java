@@ -2,7 +2,7 @@ package io.tenure.model.request;
 
 /**
  * The layout of a request's handle (ticket). From the lowest bit up, it has the position of a write in its frame, the
- * gateway's slot for that frame, the slot's use count, and two flags. So two tickets are consecutive only for
+ * gateway's slot for that frame, the slot's use count, and three flags. So two tickets are consecutive only for
  * neighboring writes of one frame.
  */
 public final class TicketBits {
@@ -13,7 +13,8 @@ public final class TicketBits {
 
     private static final int SLOT_BITS = 20;
     private static final long WANTS_PROVISIONAL = 1L << 62;
-    private static final long NEEDS_MAJORITY = 1L << 61;
+    private static final long CLOCK_OBJECTS = 1L << 61;
+    private static final long NEEDS_MAJORITY = 1L << 60;
 
     public static final int SLOTS_MAX = 1 << SLOT_BITS;
 
@@ -37,13 +38,23 @@ public final class TicketBits {
         return (int) ticket & ((1 << POSITION_BITS) - 1);
     }
 
-    public static long withMajority(long ticket) {
-        return ticket | NEEDS_MAJORITY;
+    /** Records what the sender's clock says about this node's leases. */
+    public static long with(SecondClock clock, long ticket) {
+        return switch (clock) {
+            case VOUCHES -> ticket;
+            case IS_ABSENT -> ticket | NEEDS_MAJORITY;
+            case OBJECTS -> ticket | NEEDS_MAJORITY | CLOCK_OBJECTS;
+        };
     }
 
-    /** Whether what the request reads must not rely on a clock, because this node's machine may have been paused. */
+    /** Whether a leader must not serve the request from its lease, because its machine may have paused. */
     public static boolean needsMajority(long ticket) {
         return (ticket & NEEDS_MAJORITY) != 0;
+    }
+
+    /** Whether a follower too must use neither its read lease nor its leader's lease for the request. */
+    public static boolean revealsPause(long ticket) {
+        return (ticket & CLOCK_OBJECTS) != 0;
     }
 
     public static long withProvisional(long ticket) {

@@ -201,9 +201,14 @@ public final class LeaderLease {
      * given up.
      */
     public long endNanos(long now, long none) {
-        ackEndNanos[selfSlot] = now + clock.trustedNanos(longestAskedMillis);
+        ackEndNanos[selfSlot] = now + lengthNanosMax();
         long end = quorum.reached(ackEndNanos);
         return end == NEVER || suspended ? none : end;
+    }
+
+    /** No promise lasts longer than this from when it was requested. */
+    public long lengthNanosMax() {
+        return clock.trustedNanos(longestAskedMillis);
     }
 
     private int slot(long seq) {

@@ -8,6 +8,7 @@ import java.util.Arrays;
  *
  * @param term term of the leader
  * @param epoch numbers the leader's leases within the term; 0 on a follower
+ * @param startNanos on this node's monotonic clock: no promise or grant on which the lease rests was requested earlier
  * @param endNanos on this node's monotonic clock: the lease is invalid from then on
  * @param readIndexFloor the index that must be applied before a read may use this lease
  * @param limbo keys that the lease does not cover, as hashes (docs/internals/lease.md, 5.2)
@@ -18,19 +19,15 @@ import java.util.Arrays;
 public record Lease(
         long term,
         long epoch,
+        long startNanos,
         long endNanos,
         long readIndexFloor,
         Limbo limbo,
         OfferedKeys offered,
         KeyPrefixes prefixes) {
-    /** Creates a lease for all keys. */
-    public Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo, OfferedKeys offered) {
-        this(term, epoch, endNanos, readIndexFloor, limbo, offered, KeyPrefixes.ALL);
-    }
-
-    /** Creates a lease with no entries offered for early commit. */
-    public Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo) {
-        this(term, epoch, endNanos, readIndexFloor, limbo, OfferedKeys.NONE);
+    /** Creates a lease for all keys, with no entries offered for early commit. */
+    public Lease(long term, long epoch, long startNanos, long endNanos, long readIndexFloor, Limbo limbo) {
+        this(term, epoch, startNanos, endNanos, readIndexFloor, limbo, OfferedKeys.NONE, KeyPrefixes.ALL);
     }
 
     /**

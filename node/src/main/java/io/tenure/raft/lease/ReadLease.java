@@ -42,6 +42,11 @@ public final class ReadLease {
         return isHeld && endNanos - now > 0;
     }
 
+    /** When this node sent the reply from which the lease counts. */
+    public long startNanos() {
+        return endNanos - trustedNanos;
+    }
+
     /** When the lease ends, on this node's clock. */
     public long endNanos() {
         return endNanos;

@@ -430,7 +430,7 @@ public final class NodeMetrics {
                 pauses.jumps());
         text.counter(
                 "tenure_requests_from_clocks_ahead",
-                "Requests from clients and followers whose clock was over 50 ms ahead. No lease served them.",
+                "Messages from clients and followers whose time suggested a pause of this machine. No lease served them.",
                 pauses.requestsFromAhead());
     }
 

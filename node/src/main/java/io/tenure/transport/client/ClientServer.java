@@ -247,6 +247,7 @@ public final class ClientServer {
         private Access.Registration login;
         private GatewayClient client;
         private boolean takesKeepalives;
+        private long machineId;
         private boolean isForwarder;
         private boolean pausedByGateway;
         private boolean waitsForTurn;
@@ -277,6 +278,7 @@ public final class ClientServer {
         /** A client that has not authenticated learns nothing about this node. */
         private HelloReply replyTo(Hello hello) {
             takesKeepalives = hello.getTakesKeepalives();
+            machineId = hello.getMachineId();
 
             if (!hello.getToken().isEmpty()) {
                 Identity proved = gateway.access().authenticate(caller, null, hello.getToken());
@@ -439,6 +441,11 @@ public final class ClientServer {
                     yieldTurn();
                 }
             }
+        }
+
+        @Override
+        public long machineId() {
+            return machineId;
         }
 
         private void yieldTurn() {

@@ -309,6 +309,7 @@ public final class PeerCodec {
                 .setHintTerm(hint.term())
                 .setDiskFull(reply.capacity().full())
                 .setStamp(reply.stamp())
+                .setSentMillis(reply.sentMillis())
                 .setLagging(reply.capacity().lagging())
                 .setDataBytesMax(reply.capacity().dataBytesMax())
                 .setOutgrown(reply.capacity().outOfMemory())
@@ -345,6 +346,7 @@ public final class PeerCodec {
                 reply.getReceivedIndex(),
                 hint,
                 reply.getStamp(),
-                capacity);
+                capacity,
+                reply.getSentMillis());
     }
 }

@@ -20,7 +20,7 @@ public final class TransactionStress {
 
     private final StateMachine store = new StateMachine();
     private final LeaseRead byLease =
-            new LeaseRead(() -> new Lease(1, 0, 1, 0, Lease.Limbo.NONE), store, () -> 0, KeyHash::of);
+            new LeaseRead(() -> new Lease(1, 0, 0, 1, 0, Lease.Limbo.NONE), store, () -> 0, KeyHash::of);
     private volatile boolean isWritten;
 
     /** Returns a description of the failure, or null. */

@@ -5,7 +5,6 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
-import io.tenure.raft.Member;
 import io.tenure.sim.world.DirectRequest;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimClock;
@@ -22,14 +21,19 @@ public final class ClockFaults {
     private static final long MILLI = 1_000_000;
     private static final int LOCAL_READS = 6;
 
-    /** A node need not notice a pause of under 50 ms, which a simulated lease has no margin for. */
-    private static final long PAUSE_NANOS_MIN = 60 * MILLI;
+    /** A node need not notice a shorter sleep by its wall clock, and a simulated lease has no margin for that. */
+    private static final long PAUSE_NANOS_MIN = 25 * MILLI;
 
     private final World world;
     private final RandomGenerator random;
     private final Set<Integer> stopped = new TreeSet<>();
     private final Map<Integer, Long> pausedUntilNanos = new HashMap<>();
     private boolean ended;
+
+    /**
+     * Until then, no other machine pauses with all its clocks, because two that pause together vouch for each other.
+     */
+    private long stoppedUntilNanos;
 
     public ClockFaults(World world, RandomGenerator random) {
         this.world = world;
@@ -94,13 +98,12 @@ public final class ClockFaults {
             clock.moveWallClock(random.nextBoolean() ? nanos : -nanos);
             return;
         }
-        // A leader whose clocks have all stopped may grant a read lease to a follower that is cut off with it.
-        boolean mayGrant = !world.node(id)
-                .raft
-                .configuration()
-                .idsOf(Member::holdsReadLease)
-                .isEmpty();
-        if (world.scenario().stopsWallClocks() && !mayGrant) {
+        // A read lease is the operator's word that its holder does not pause with all its clocks.
+        boolean isHolder = world.inService().stream()
+                .map(other -> world.node(other).raft)
+                .anyMatch(raft -> raft != null && raft.configuration().isHolder(id));
+        if (world.scenario().stopsWallClocks() && !isHolder && world.timeline().now() >= stoppedUntilNanos) {
+            stoppedUntilNanos = pausedUntilNanos.get(id) + MILLI * world.scenario().electionMillisMax;
             suspend(id, nanos);
         } else {
             cutOff(id, nanos + drawNanos() / 4);
@@ -155,7 +158,7 @@ public final class ClockFaults {
         world.timeline().in(nanos, world.network()::healAll);
     }
 
-    /** Reads like a client of the node's own Redis port, which does not look for a leader. */
+    /** Reads like a client that does not look for a leader. */
     private void readAt(int id) {
         SimProcess process = world.process(id);
         if (ended || process == null || !process.isServing()) {
@@ -174,7 +177,12 @@ public final class ClockFaults {
                 world.timeline().in(0, () -> world.checker().reads().answered(key, value, floor, id));
             }
         });
-        read.deliver(process, ClientRequest.newBuilder().setId(1).setGet(get).build());
+        ClientRequest request = ClientRequest.newBuilder().setId(1).setGet(get).build();
+        if (world.scenario().hasPauses() && random.nextBoolean()) {
+            read.deliverFromOwnPort(process, request);
+        } else {
+            read.deliver(process, request);
+        }
     }
 
     private void rescheduleTimers(int id) {

@@ -263,6 +263,8 @@ final class MemberTrapScripts {
         }
         cluster.awaitVoters(0, 1, 2);
         cluster.settle();
+        // Only logs.idx will show that the log had entries, and it is synced in the background.
+        cluster.advanceMillis(200);
         cluster.kill(2);
         cluster.write(1);
         cluster.kill(0);

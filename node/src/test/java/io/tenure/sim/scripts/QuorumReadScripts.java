@@ -35,15 +35,17 @@ final class QuorumReadScripts {
         /** Only the leader was paused, and the follower sends its time. */
         FOLLOWER_TIME,
         CLIENT_TIME,
-        /** The requests carry no time. */
-        NEAR_MAJORITY
+        /** The requests come from the node's own ports, which have no second clock. */
+        OWN_PORT
     }
 
     private static final ByteString KEY = ByteString.copyFromUtf8(SimClient.key(0));
     /** A clock at this rate still advances, but no timeout or lease ends during a script. */
     private static final double NEARLY_STOPPED = 1e-4;
 
-    private static final long ANY_AGE_MILLIS = 60_000;
+    /** It is above the age that a paused node sees, and below the length of an election. */
+    private static final long AGE_MILLIS_MAX = 200;
+
     private static final long RESPONSE_MILLIS = 50;
 
     private final World world;
@@ -63,7 +65,7 @@ final class QuorumReadScripts {
         return switch (cause) {
             case SETTING -> scenario.with(Scenario.QuorumReads.ALL);
             case CLIENT_TIME -> scenario.withPauses();
-            case WALL_CLOCK, FOLLOWER_TIME, NEAR_MAJORITY -> scenario;
+            case WALL_CLOCK, FOLLOWER_TIME, OWN_PORT -> scenario;
         };
     }
 
@@ -150,27 +152,27 @@ final class QuorumReadScripts {
 
     private DirectRequest send(int id, ClientRequest.Builder request) {
         DirectRequest sent = new DirectRequest();
-        if (cause == Cause.NEAR_MAJORITY) {
-            sent.deliverWithoutTime(world.process(id), request.setId(1).build());
+        if (cause == Cause.OWN_PORT) {
+            sent.deliverFromOwnPort(world.process(id), request.setId(1).build());
         } else {
             sent.deliver(world.process(id), request.setId(1).build());
         }
         return sent;
     }
 
-    private static ClientRequest.Builder get(ReadMode mode) {
+    static ClientRequest.Builder get(ReadMode mode) {
         return ClientRequest.newBuilder()
                 .setGet(GetRequest.newBuilder()
                         .setKey(KEY)
                         .setMode(mode)
-                        .setStalenessMillisMax(mode == ReadMode.BOUNDED ? ANY_AGE_MILLIS : 0));
+                        .setStalenessMillisMax(mode == ReadMode.BOUNDED ? AGE_MILLIS_MAX : 0));
     }
 
     private static ClientRequest.Builder scan(ReadMode mode) {
         return ClientRequest.newBuilder()
                 .setScan(ScanRequest.newBuilder()
                         .setMode(mode)
-                        .setStalenessMillisMax(mode == ReadMode.BOUNDED ? ANY_AGE_MILLIS : 0));
+                        .setStalenessMillisMax(mode == ReadMode.BOUNDED ? AGE_MILLIS_MAX : 0));
     }
 
     private static ClientRequest.Builder failingCondition(SessionOpened session) {

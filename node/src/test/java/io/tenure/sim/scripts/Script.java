@@ -910,14 +910,24 @@ public enum Script {
     FOLLOWER_REVEALS_A_PAUSE(
             () -> QuorumReadScripts.scenario(5, 0, Cause.FOLLOWER_TIME),
             world -> QuorumReadScripts.atOneOfFiveVoters(world, Cause.FOLLOWER_TIME)),
-    /** A near majority confirms the requests that carry no time. */
-    REQUESTS_WITHOUT_TIME(
-            () -> QuorumReadScripts.scenario(3, 1, Cause.NEAR_MAJORITY),
-            world -> QuorumReadScripts.atADeposedLeader(world, Cause.NEAR_MAJORITY)),
-    /** It also does so for a learner that was paused with the leader. */
-    REQUESTS_WITHOUT_TIME_AT_A_LEARNER(
-            () -> QuorumReadScripts.scenario(3, 1, Cause.NEAR_MAJORITY),
-            world -> QuorumReadScripts.atALearner(world, Cause.NEAR_MAJORITY));
+    /** So does the time of a learner. */
+    LEARNER_REVEALS_A_PAUSE(
+            () -> QuorumReadScripts.scenario(3, 1, Cause.FOLLOWER_TIME),
+            world -> QuorumReadScripts.atALearner(world, Cause.FOLLOWER_TIME)),
+    /** A majority confirms the requests of the leader's own ports. */
+    OWN_PORTS_OF_A_PAUSED_LEADER(
+            () -> QuorumReadScripts.scenario(3, 1, Cause.OWN_PORT),
+            world -> QuorumReadScripts.atADeposedLeader(world, Cause.OWN_PORT)),
+    /** No client gets an old value from a leader that has paused, however wrong its clock is, and wherever it runs. */
+    CLIENTS_OF_A_PAUSED_LEADER(PauseScripts::scenario, PauseScripts::clientsOfAPausedLeader),
+    /** A leader that has paused passes its lease on to no follower that is cut off with it. */
+    HOLDER_OF_A_PAUSED_LEADER(PauseScripts::scenario, PauseScripts::holderOfAPausedLeader),
+    /** A holder that has paused does not use its read lease for a client whose clock shows the pause. */
+    CLIENT_OF_A_PAUSED_HOLDER(PauseScripts::scenario, PauseScripts::clientOfAPausedHolder),
+    /** A leader that is configured for a read lease serves its own ports within those prefixes, and nothing else. */
+    OWN_PORTS_OF_A_LEADING_HOLDER(PauseScripts::scenario, PauseScripts::ownPortsOfALeadingHolder),
+    /** A follower's ports need one round trip to the leader, even if the two are no majority. */
+    LEARNER_VOUCHES_FOR_THE_LEASE(PauseScripts::scenario, PauseScripts::learnerVouchesForTheLease);
 
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000_000_000L;

@@ -41,26 +41,37 @@ public final class DirectRequest implements ClientConnection {
         deliver(node, request);
     }
 
-    /** Delivers a request with the time that the SDK would send. */
+    /**
+     * Delivers a request of the SDK. Where machines pause, it is the first of its connection. Elsewhere, its time
+     * vouches for every lease.
+     */
     public void deliver(SimProcess node, ClientRequest request) {
-        deliverWithoutTime(
+        long sentMillis = node.world().clientWallMillis(0);
+        deliverAs(
+                GatewayFixture.CALLER,
                 node,
-                request.toBuilder()
-                        .setSentMillis(node.world().clientWallMillis())
-                        .build());
+                request.toBuilder().setSentMillis(sentMillis).build());
     }
 
-    /** Delivers a request as the Redis, HTTP and etcd ports do. */
-    public void deliverWithoutTime(SimProcess node, ClientRequest request) {
-        deliverAs(GatewayFixture.CALLER, node, request);
+    /** Delivers a request as the node's own Redis, HTTP and etcd ports do. */
+    public void deliverFromOwnPort(SimProcess node, ClientRequest request) {
+        deliverAs(new Caller(Caller.Port.FORWARDER, "own port", GatewayFixture.CALLER.identity()), node, request);
     }
 
     void deliverAs(Caller caller, SimProcess node, ClientRequest request) {
         node.gatewayThread().submit(() -> {
             GatewayClient client = node.gateway().connect(caller, this);
+            if (request.getSentMillis() == GatewayFixture.STOPPED_CLOCK_MILLIS) {
+                GatewayFixture.connectedLongAgo(client);
+            }
             node.gateway().onRequest(client, request);
             node.gateway().onReadComplete(client);
         });
+    }
+
+    @Override
+    public long machineId() {
+        return SimClock.CLIENTS_MACHINE;
     }
 
     public boolean isAnswered() {

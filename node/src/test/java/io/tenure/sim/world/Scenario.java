@@ -675,7 +675,7 @@ public final class Scenario {
         return this;
     }
 
-    /** Lets machines pause, while all clocks have the right rate, and the clients' clocks the right time. */
+    /** Lets machines pause, while all clocks have the right rate. */
     public Scenario withPauses() {
         hasPauses = true;
         clockDriftReal = 0;
@@ -687,9 +687,9 @@ public final class Scenario {
         return hasPauses;
     }
 
-    /** Whether a pause may stop the wall clock too. The requests of etcd's clients carry no time to reveal that. */
+    /** Whether a pause may stop the wall clock too. */
     public boolean stopsWallClocks() {
-        return hasPauses && !hasEtcd && seed % 2 != 0;
+        return hasPauses && seed % 3 != 0;
     }
 
     public Scenario with(QuorumReads which) {

@@ -7,6 +7,8 @@ import io.tenure.stage.Clock;
  * 1.1).
  */
 public final class SimClock implements Clock {
+    public static final long CLIENTS_MACHINE = 1;
+
     private final Timeline timeline;
     private double rate;
     private long sinceReal;
@@ -28,8 +30,12 @@ public final class SimClock implements Clock {
         wallLeadNanos = trueWallNanos(timeline) - offsetNanos;
     }
 
+    public static long machineOf(int node) {
+        return CLIENTS_MACHINE + 1 + node;
+    }
+
     /** Returns what a correct wall clock shows. */
-    static long trueWallMillis(Timeline timeline) {
+    public static long trueWallMillis(Timeline timeline) {
         return trueWallNanos(timeline) / 1_000_000;
     }
 

@@ -231,6 +231,7 @@ public final class SimHandshake {
                 .setBootId(self.bootId())
                 .setRejoining(self.rejoining())
                 .setTargetNodeId(peer)
+                .setMachineId(SimClock.machineOf(self.nodeId()))
                 .setFormatRead(Format.LATEST)
                 .build();
     }

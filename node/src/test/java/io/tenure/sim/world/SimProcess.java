@@ -160,6 +160,11 @@ public final class SimProcess {
         public long wallMillis() {
             return node.clock.wallMillis();
         }
+
+        @Override
+        public long machineId() {
+            return SimClock.machineOf(node.id);
+        }
     }
 
     private Dependencies dependencies(Disk disk, Clock clock) {
@@ -195,7 +200,7 @@ public final class SimProcess {
         node.store = replica.store();
         node.members = replica.published()::members;
         for (int i = 0; i < world.scenario().crowd; i++) {
-            gateway().connect(GatewayFixture.CALLER, null); // An idle connection gets no responses.
+            gateway().connect(GatewayFixture.CALLER, _ -> {});
         }
         world.checker().started(node);
         threads().forEach(SimThread::start);

@@ -1,5 +1,6 @@
 package io.tenure.sim.world;
 
+import io.tenure.gateway.GatewayFixture;
 import io.tenure.history.History;
 import io.tenure.history.Linearizability;
 import io.tenure.history.Operation;
@@ -41,6 +42,7 @@ import java.util.random.RandomGenerator;
  * ends with a linearizability check of all client operations.
  */
 public final class World {
+    private static final long[] CLIENT_CLOCK_LEADS_MILLIS = {0, -60_000, -700, 5_000};
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
     private static final long STEP_NANOS = 5 * MILLI;
@@ -270,11 +272,14 @@ public final class World {
     }
 
     /**
-     * Returns the time that SDK clients send. Unless machines pause, it is far behind all nodes, so that it never hides
-     * a fault of the leases.
+     * Returns the time that an SDK client sends. Where machines pause, it is wrong by a constant. Elsewhere it has
+     * stopped, so that it never hides a fault of the leases.
      */
-    public long clientWallMillis() {
-        return scenario.hasPauses() ? SimClock.trueWallMillis(timeline) : 1;
+    public long clientWallMillis(int client) {
+        return scenario.hasPauses()
+                ? SimClock.trueWallMillis(timeline)
+                        + CLIENT_CLOCK_LEADS_MILLIS[client % CLIENT_CLOCK_LEADS_MILLIS.length]
+                : GatewayFixture.STOPPED_CLOCK_MILLIS;
     }
 
     public Scenario scenario() {
