@@ -114,6 +114,7 @@ final class Upgrades {
                 cluster.stop(id);
             }
             cluster.startAll();
+            cluster.awaitLeader(Await.TIMEOUT);
             takeLocks();
         } else {
             restartInTurn(wanted.hasNewLeaderFirst());
