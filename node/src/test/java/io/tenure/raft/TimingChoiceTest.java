@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.raft.Input.Measured.Peer;
 import io.tenure.raft.lease.ClockDrift;
 import io.tenure.raft.lease.LeaderLease;
+import io.tenure.raft.lease.Lease;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,22 @@ final class TimingChoiceTest {
         assertThat(leader.isLeader()).isTrue();
         leader.advanceMillis(1);
         assertThat(leader.isLeader()).isFalse();
+    }
+
+    /** Otherwise, a pause between the two requests would go unnoticed. */
+    @Test
+    void afterAReturnToLanTheLeaseStillStartsAtTheRequestOfTheLongPromise() {
+        TestNode leader = leader();
+        measure(leader, NEAR, DISTANT);
+        Lease underGeo = leader.usableLease();
+
+        measure(leader, NEAR, NEAR);
+
+        assertThat(leader.raft().timing()).isEqualTo(Timing.LAN);
+        assertThat(leader.usableLease().endNanos()).isEqualTo(underGeo.endNanos());
+        assertThat(leader.usableLease().startNanos())
+                .isEqualTo(underGeo.startNanos())
+                .isLessThan(leader.now);
     }
 
     @Test
