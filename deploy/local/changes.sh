@@ -145,14 +145,16 @@ change_members() { # call ask_for_members first
 }
 
 # Once the members have changed, clients get addresses from the log, and the log also has the regions and priorities.
-# Each line of WANTED is "ID PEER CLIENT", optionally followed by "REGION PRIORITY".
+# Each line of WANTED is "ID PEER CLIENT", optionally followed by "REGION" or "REGION PRIORITY". What a line leaves out
+# stays as it is, because a replacement may have inherited it.
 update_members() { # WANTED
   local listing id peer client region priority
   listing="$(run_kv members)" || fail "the cluster did not list its members; run this command again"
   listing="$(awk '{ print $1, $3, $4, $5, $6, "" }' <<< "$listing")"
   while read -r id peer client region priority; do
-    [[ -n "$id" && $'\n'"$listing" != *$'\n'"$id $peer $client ${region:+$region $priority }"* ]] || continue
-    run_kv members update "$id" --peer "$peer" --client "$client" ${region:+--region "$region" --priority "$priority"} < /dev/null > /dev/null \
+    [[ -n "$id" && $'\n'"$listing" != *$'\n'"$id $peer $client ${region:+$region }${priority:+$priority }"* ]] || continue
+    run_kv members update "$id" --peer "$peer" --client "$client" ${region:+--region "$region"} \
+      ${priority:+--priority "$priority"} < /dev/null > /dev/null \
       || fail "the cluster did not accept the changes to node $id; run this command again"
     say "node $id was updated in the cluster's list of members"
   done <<< "$1"

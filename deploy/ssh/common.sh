@@ -11,7 +11,8 @@
 #   address          host name or IPv4 address at which the other hosts and the clients reach it
 #   ssh-destination  [user@]host, or a name that the ssh configuration knows (default: address)
 #   ssh-port         the port for ssh (default: the one in the ssh configuration)
-#   priority         leadership returns to the healthy node with the highest priority (default: 0)
+#   priority         leadership returns to the healthy node with the highest priority (default: 0, or that of the
+#                    node that it replaces; to remove one later, write priority=0)
 #
 # A # at the start of a line or after white space begins a comment. A file named ssh_config in the directory of the
 # inventory is passed to ssh (-F), unless --ssh-config names another one.

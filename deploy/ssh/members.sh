@@ -52,7 +52,7 @@ members_of_inventory() { # in the form that update_members takes
   local i
   for ((i = 0; i < ${#ids[@]}; i++)); do
     say "${ids[i]} ${addresses[i]}:$(peer_port "${ids[i]}" "$base_port") ${addresses[i]}:$(client_port "${ids[i]}" "$base_port")" \
-      "${regions[i]} ${priorities[i]:-0}"
+      "${regions[i]} ${priorities[i]}"
   done
 }
 

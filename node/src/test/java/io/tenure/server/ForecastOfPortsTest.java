@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.api.redis.RespClient;
 import io.tenure.transport.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,7 @@ final class ForecastOfPortsTest {
 
             Await.until(
                     "a forecast with the follower's requests",
-                    Await.TIMEOUT,
+                    Duration.ofSeconds(30),
                     () -> cluster.client().status().placement(),
                     seen -> seen.filter(each -> Math.min(each.reads(), each.writes()) > REQUESTS / 4)
                             .isPresent());

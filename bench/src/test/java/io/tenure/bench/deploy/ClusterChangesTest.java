@@ -215,12 +215,14 @@ final class ClusterChangesTest {
                 0     VOTER  a:1   a:2     eu      0         0
                 2     VOTER  b:1   b:2     eu      10        0
                 3     VOTER  c:1   c:22    -       0         0
+                4     VOTER  d:1   d:2     us      7         0
                 """);
         Shell updated = run("""
                 run_kv() { if [ $# -eq 1 ]; then cat listing; else echo "$*" >> changes; fi; }
                 update_members '0 a:1 a:2 eu 0
                 2 b:1 b:2 eu 1
-                3 c:1 c:2'
+                3 c:1 c:2
+                4 d:1 d:2 us'
                 """);
         assertThat(updated.exitCode()).as(updated.output()).isZero();
         assertThat(Files.readAllLines(scratch.resolve("changes")))

@@ -234,7 +234,9 @@ public final class LeaderPlacement {
         successor = chosen;
         if (rivals.standing(chosen) != ClusterHealth.Standing.REACHES_MORE) {
             LOGGER.warn("transferring leadership to node {}: {}", chosen, fault);
-            return new Move(transfer(TransferCause.OTHER), cause, List.of());
+            // A lossy link soon looks good again, and latency would then undo the move.
+            TransferCause chooser = cause == End.END_BAD_LINKS ? TransferCause.LATENCY : TransferCause.OTHER;
+            return new Move(transfer(chooser), cause, List.of());
         }
         List<Integer> unreached = health.reachedOnlyBy(chosen, raft.leader());
         LOGGER.warn(

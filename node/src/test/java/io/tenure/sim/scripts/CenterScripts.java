@@ -2,11 +2,13 @@ package io.tenure.sim.scripts;
 
 import static io.tenure.sim.scripts.Script.await;
 
+import io.tenure.client.logic.value.ConnectionPolicy;
 import io.tenure.cluster.Pong;
 import io.tenure.config.Settings;
 import io.tenure.protocol.proto.TermRecord;
 import io.tenure.protocol.proto.TermRecord.End;
 import io.tenure.sim.invariants.Violation;
+import io.tenure.sim.world.ClientSetup;
 import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.SimNetwork;
@@ -15,9 +17,11 @@ import io.tenure.sim.world.World;
 import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /** Scripts in which a cluster on three continents places its leader by latency. Europe wins the first election. */
@@ -54,9 +58,14 @@ final class CenterScripts {
         world.filter((_, _, _) -> true);
     }
 
-    /** The settings name only the members. */
+    /** The settings name only the members. The first client of each region is an SDK, which reports where it is. */
     static Scenario world(long seed) {
-        return Scenario.shipped(seed, Settings.Profile.AUTO, 3, 0).withPlacement("");
+        Scenario scenario = Scenario.shipped(seed, Settings.Profile.AUTO, 3, 0).withPlacement("");
+        for (int region = 0; region < ONE_WAY_NANOS.length; region++) {
+            scenario.applications.put(
+                    region, new ClientSetup(ConnectionPolicy.SDK, ClientSetup.Given.ALL, region, 0, false));
+        }
+        return scenario;
     }
 
     static Scenario worldThatAsksForLatency() {
@@ -136,6 +145,29 @@ final class CenterScripts {
         script.movesTo(US);
     }
 
+    /** Right after leadership has moved to the center, nearly all reads come from Europe. */
+    static void latencyChooses(World world) {
+        CenterScripts script = new CenterScripts(world);
+        script.movesTo(US);
+        script.keepReading(() -> EUROPE, 0, world.now() + 2 * MINUTE);
+        script.staysFor(US, 2 * MINUTE);
+    }
+
+    /** The links of the leader in the center lose packets. They recover as soon as it has given way. */
+    static void centerLosesPackets(World world) {
+        CenterScripts script = new CenterScripts(world);
+        script.movesTo(US);
+        world.filter((from, to, message) -> {
+            if (from == US && message instanceof Pong pong && pong.number() % 2 == 0) {
+                world.network().holdUntil(from, to, world.now() + 400 * MILLI);
+            }
+            return true;
+        });
+        script.movesTo(EUROPE);
+        world.filter((_, _, _) -> true);
+        script.staysFor(EUROPE, 2 * MINUTE);
+    }
+
     /** With {@code byLatency: true}, leadership returns even after an operator's transfer. */
     static void hasNoHolds(World world) {
         CenterScripts script = new CenterScripts(world);
@@ -163,10 +195,16 @@ final class CenterScripts {
 
     /** For half an hour on lossy links, nearly all reads come from one region, which changes every two minutes. */
     static void loadShifts(World world) {
-        world.network().setConditions(LOSSY);
         CenterScripts script = new CenterScripts(world);
+        await(
+                world,
+                "the timing of geo",
+                () -> world.nodes().stream().allMatch(node -> node.raft.hasGeoTiming()),
+                MINUTE);
+        world.network().setConditions(LOSSY);
         long endNanos = world.now() + 30 * MINUTE;
-        script.keepShiftingLoad(0, endNanos);
+        script.keepReading(
+                () -> (int) ((world.now() / (2 * MINUTE) + world.scenario().seed) % ONE_WAY_NANOS.length), 0, endNanos);
         TreeSet<Long> terms = new TreeSet<>();
         world.runUntil(
                 () -> {
@@ -177,19 +215,27 @@ final class CenterScripts {
                 },
                 endNanos - world.now());
         world.trace("script: terms " + terms + " had leaders");
-        check(terms.size() <= 4, "the leader has moved four times in " + world.now() / SECOND + " s");
+        check(terms.size() <= 4, "the leader has moved four times: " + script.describeEnds());
         check(terms.size() >= 3, "the leader has not followed the load; terms " + terms + " had leaders");
     }
 
-    private void keepShiftingLoad(long step, long untilNanos) {
-        int busy = (int) ((world.now() / (2 * MINUTE) + world.scenario().seed) % ONE_WAY_NANOS.length);
-        SimClient reader = world.client(busy);
-        reader.read(0);
+    private List<String> describeEnds() {
+        return IntStream.range(0, ONE_WAY_NANOS.length)
+                .boxed()
+                .flatMap(node -> world.process(node).terms().stream().filter(term -> term.getLeader() == node))
+                .sorted(Comparator.comparingLong(TermRecord::getTerm))
+                .map(term -> "node " + term.getLeader() + " until " + term.getEndMillis() + " ms, " + term.getEnd())
+                .toList();
+    }
+
+    /** The busy region reads four times a second, and each region writes now and then. */
+    private void keepReading(IntSupplier busyRegion, long step, long untilNanos) {
+        world.client(busyRegion.getAsInt()).read(0);
         if (step % 20 == 0) {
             world.client((int) (step / 20 % ONE_WAY_NANOS.length)).write(0);
         }
         if (world.now() < untilNanos) {
-            world.timeline().in(250 * MILLI, () -> keepShiftingLoad(step + 1, untilNanos));
+            world.timeline().in(250 * MILLI, () -> keepReading(busyRegion, step + 1, untilNanos));
         }
     }
 

@@ -292,6 +292,10 @@ public enum Script {
 
     /** With no settings, etcd's clients get the latencies of a central leader within 45 s. */
     LEADER_FINDS_THE_CENTER(() -> CenterScripts.world(0).withEtcd(), CenterScripts::findsTheCenter),
+    /** Latency does not undo its own move at once. */
+    LATENCY_CHOOSES_THE_LEADER(() -> CenterScripts.world(0), CenterScripts::latencyChooses),
+    /** Nor does it undo a move away from packet loss. */
+    CENTER_LOSES_PACKETS(() -> CenterScripts.world(0), CenterScripts::centerLosesPackets),
     /** Latency does not undo an operator's transfer. */
     OPERATOR_CHOOSES_THE_LEADER(() -> CenterScripts.world(0), CenterScripts::operatorChooses),
     /** It does if the settings ask for it. */
