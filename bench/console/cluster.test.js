@@ -116,6 +116,17 @@ describe("an open cluster", () => {
     });
   });
 
+  test("the overview shows the timing, and the timeline why it changed", async () => {
+    await withPage(browser, cluster.url(0), async (page) => {
+      await sees(page, "Timing: geo, fixed");
+      const json = await page.evaluate(async () => (await fetch("/cluster/timeline")).json());
+      json.timings.push({ startMillis: json.timeMillis, timing: "geo", description: "Voter 2 is far away." });
+      await page.route("**/cluster/timeline", (route) => route.fulfill({ json }));
+      await openView(page, "Timeline");
+      await sees(page.getByRole("table", { name: "Changes of timing" }), "Voter 2 is far away.");
+    });
+  });
+
   test("the round trips name a faulty link", async () => {
     await withPage(browser, cluster.url(0), async (page) => {
       const json = await page.evaluate(async () => (await fetch("/cluster/regions")).json());
