@@ -1,6 +1,5 @@
 package io.tenure.cluster;
 
-import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.PeerRecord;
 import io.tenure.protocol.proto.PeerRefusal;
@@ -97,12 +96,12 @@ public final class KnownPeers {
 
     /** The peer address that a member stated when it was last admitted, or the empty string. Any thread. */
     public String statedAddress(int peer) {
-        return stated.getOrDefault(peer, Hello.getDefaultInstance()).getPeerAddress();
+        return handshakeOf(peer).getPeerAddress();
     }
 
-    /** The {@link MachineId} that a member stated when it was last admitted. Any thread. */
-    public long statedMachine(int peer) {
-        return stated.getOrDefault(peer, Hello.getDefaultInstance()).getMachineId();
+    /** The handshake with which a member was last admitted, or an empty one. Any thread. */
+    public Hello handshakeOf(int peer) {
+        return stated.getOrDefault(peer, Hello.getDefaultInstance());
     }
 
     void onAdmitted(Hello hello) {

@@ -34,15 +34,20 @@ final class ImmediateRead {
      * may be than this node's clock shows.
      */
     boolean read(
-            byte[] key, ReadMode mode, long leastIndex, long ageMillisMax, SecondClock clock, long hiddenAgeMillis) {
+            byte[] key,
+            ReadMode mode,
+            long leastIndex,
+            long ageMillisMax,
+            SecondClock secondClock,
+            long hiddenAgeMillis) {
         leased = null;
         this.hiddenAgeMillis = mode == ReadMode.BOUNDED ? hiddenAgeMillis : 0;
         boolean isRead = switch (mode) {
-            case LEASE -> tryLeaderLease(key, clock);
-            case FOLLOWER -> tryLeaderLease(key, clock) || tryReadLease(key, clock);
+            case LEASE -> tryLeaderLease(key, secondClock);
+            case FOLLOWER -> tryLeaderLease(key, secondClock) || tryReadLease(key, secondClock);
             case BOUNDED ->
-                tryLeaderLease(key, clock)
-                        || tryReadLease(key, clock)
+                tryLeaderLease(key, secondClock)
+                        || tryReadLease(key, secondClock)
                         || localRead.read(key, leastIndex, ageMillisMax - hiddenAgeMillis);
             case SESSION -> localRead.read(key, leastIndex, LocalRead.ANY_AGE);
             case QUORUM, UNRECOGNIZED -> false;
@@ -50,12 +55,12 @@ final class ImmediateRead {
         return isRead && !store.isBeingDeleted(key);
     }
 
-    private boolean tryLeaderLease(byte[] key, SecondClock clock) {
-        return clock == SecondClock.VOUCHES && tryLease(leaderRead, key);
+    private boolean tryLeaderLease(byte[] key, SecondClock secondClock) {
+        return secondClock == SecondClock.VOUCHES && tryLease(leaderRead, key);
     }
 
-    private boolean tryReadLease(byte[] key, SecondClock clock) {
-        return clock != SecondClock.OBJECTS && tryLease(holderRead, key);
+    private boolean tryReadLease(byte[] key, SecondClock secondClock) {
+        return secondClock != SecondClock.OBJECTS && tryLease(holderRead, key);
     }
 
     private boolean tryLease(LeaseRead read, byte[] key) {

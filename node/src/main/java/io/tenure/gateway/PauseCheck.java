@@ -5,6 +5,7 @@ import io.tenure.model.status.Published;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.MachineId;
 import io.tenure.protocol.SleepClock;
+import io.tenure.protocol.proto.Hello;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Freshness;
 import io.tenure.raft.Member;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.IntToLongFunction;
+import java.util.function.IntFunction;
 
 /**
  * Decides which requests may rely on a lease, although a machine's clocks can stop while it is suspended or migrated
@@ -26,12 +27,15 @@ public final class PauseCheck {
     /** How far a sender's clock may be ahead of a node that has no lease to compare it with. */
     private static final long LEAD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** The times of two processes are not comparable, because each begins with the wall clock. */
+    private record PeerProcess(long bootId, SenderClock clock) {}
+
     private final Clock clock;
     private final Published published;
     private final boolean trustsWallClocks;
-    private final IntToLongFunction peerMachines;
+    private final IntFunction<Hello> handshakes;
     private final SleepClock sleep;
-    private final Map<Integer, SenderClock> peers = new HashMap<>();
+    private final Map<Integer, PeerProcess> peers = new HashMap<>();
     private final LongAdder jumps = new LongAdder();
     private final LongAdder requestsFromAhead = new LongAdder();
 
@@ -54,13 +58,13 @@ public final class PauseCheck {
      *
      * @param trustsWallClocks whether a connection's first request is compared with this node's wall clock, so that it
      *     can use the lease
-     * @param peerMachines returns the {@link MachineId} in the latest handshake of a peer
+     * @param handshakes returns the latest handshake of a peer
      */
-    public PauseCheck(Clock clock, Published published, boolean trustsWallClocks, IntToLongFunction peerMachines) {
+    public PauseCheck(Clock clock, Published published, boolean trustsWallClocks, IntFunction<Hello> handshakes) {
         this.clock = clock;
         this.published = published;
         this.trustsWallClocks = trustsWallClocks;
-        this.peerMachines = peerMachines;
+        this.handshakes = handshakes;
         sleep = new SleepClock(clock::nanoTime, clock::wallMillis);
     }
 
@@ -71,17 +75,20 @@ public final class PauseCheck {
 
     /** Checks a message that a peer has sent at {@code sentMillis}, or at 0 if it has no time. */
     public boolean vouches(int peer, long sentMillis, long nowNanos) {
-        long machineId = peerMachines.applyAsLong(peer);
-        SenderClock sender = peers.get(peer);
-        if (sender == null || sender.machineId != machineId) {
-            sender = new SenderClock(machineId);
+        Hello hello = handshakes.apply(peer);
+        PeerProcess sender = peers.get(peer);
+        if (sender == null || sender.bootId != hello.getBootId()) {
+            sender = new PeerProcess(hello.getBootId(), new SenderClock(hello.getMachineId()));
             peers.put(peer, sender);
             locateVoters();
         }
-        return sentMillis != 0 && check(sender, sentMillis, nowNanos) == SecondClock.VOUCHES;
+        return sentMillis != 0 && check(sender.clock, sentMillis, nowNanos) == SecondClock.VOUCHES;
     }
 
-    /** Checks a client's request that arrives now. {@code sentMillis} is 0 if it has no time. */
+    /**
+     * Checks a client's request that arrives now. {@code sentMillis} is 0 if it has no time. It also sets
+     * {@link SenderClock#leadNanos}.
+     */
     SecondClock check(SenderClock sender, long sentMillis) {
         sender.leadNanos = 0;
         return sentMillis == 0 ? checkAlone() : check(sender, sentMillis, clock.nanoTime());
@@ -171,7 +178,7 @@ public final class PauseCheck {
         areAllVotersHere = !localVoters.isEmpty()
                 && localVoters.stream()
                         .map(peers::get)
-                        .allMatch(voter -> voter == null || voter.machineId == clock.machineId());
+                        .allMatch(voter -> voter == null || voter.clock.machineId == clock.machineId());
     }
 
     /** Whether the wall clock has jumped since the leases and the age of the data were published. */

@@ -67,10 +67,8 @@ final class RequestClocks {
         if (client.secondClock == SecondClock.VOUCHES) {
             return 0;
         }
-        // A leader knows the age of its data only from its lease.
-        boolean isUnknown = replica.published().lease() != null
-                || (client.secondClock == SecondClock.OBJECTS
-                        && replica.pauses().hasJustWoken());
+        boolean isUnknown =
+                client.secondClock == SecondClock.OBJECTS && replica.pauses().hasJustWoken();
         return isUnknown ? UNKNOWN_AGE_MILLIS : TimeUnit.NANOSECONDS.toMillis(client.clock.leadNanos);
     }
 }

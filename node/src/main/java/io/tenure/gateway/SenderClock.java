@@ -38,7 +38,7 @@ final class SenderClock {
      */
     long onMessage(long sentMillis, long nowNanos, long sinceNanos) {
         if (candidateSentMillis != 0 && candidateArrivedNanos < sinceNanos) {
-            // The newest reference is the best one. An older one would hide the time that the sender has lost since.
+            // A recent reference is best. An older one would hide the time that the sender has lost since.
             referenceSentMillis = candidateSentMillis;
             referenceArrivedNanos = candidateArrivedNanos;
             candidateSentMillis = 0;

@@ -117,7 +117,7 @@ public final class Replica {
                 new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft),
                 storage.past.requests);
         published.setQuorumReads(settings.quorumReads());
-        pauses = new PauseCheck(dependencies.clock(), published, settings.strictLease(), known::statedMachine);
+        pauses = new PauseCheck(dependencies.clock(), published, settings.strictLease(), known::handshakeOf);
         raftAgent = newRaftAgent(
                 settings, dependencies, new RaftQueues(peers, sender, events, clients, storage.queues, batches));
         gateway = newGateway(settings, dependencies, clients, sender);

@@ -12,8 +12,8 @@ import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.PlacementState;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Configuration;
@@ -65,7 +65,7 @@ public final class GatewayFixture {
     public final ClientGateway gateway;
     public long nowNanos = 1_000_000_000;
     private final Clock clock = () -> nowNanos;
-    private final PauseCheck pauses = new PauseCheck(clock, published, false, peer -> MachineId.NONE);
+    private final PauseCheck pauses = new PauseCheck(clock, published, false, _ -> Hello.getDefaultInstance());
     final List<Input.Transfer> transfers = new ArrayList<>();
     final PlacementState placement = published.placement();
     public volatile Users users = Users.NONE;

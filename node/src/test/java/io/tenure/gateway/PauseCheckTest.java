@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.model.request.SecondClock;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.MachineId;
+import io.tenure.protocol.proto.Hello;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Member;
 import io.tenure.raft.lease.Lease;
@@ -29,7 +30,7 @@ final class PauseCheckTest {
     private long nowNanos = 5_000 * MILLI;
     private long wallMillis = 1_800_000_000_000L;
     private long senderMillis = wallMillis;
-    private long peerMachine = THIS_MACHINE;
+    private Hello peerHello = handshake(OTHER_MACHINE, 1);
     private SenderClock sender = new SenderClock(OTHER_MACHINE);
     private final Published published = new Published();
     private final Clock clock = new Clock() {
@@ -48,7 +49,7 @@ final class PauseCheckTest {
             return THIS_MACHINE;
         }
     };
-    private PauseCheck check = new PauseCheck(clock, published, false, peer -> peerMachine);
+    private PauseCheck check = new PauseCheck(clock, published, false, _ -> peerHello);
 
     @BeforeEach
     void lead() {
@@ -127,7 +128,7 @@ final class PauseCheckTest {
 
     @Test
     void underStrictLeaseTheFirstRequestIsComparedWithTheWallClock() {
-        check = new PauseCheck(clock, published, true, peer -> peerMachine);
+        check = new PauseCheck(clock, published, true, _ -> peerHello);
         assertThat(request()).isEqualTo(VOUCHES);
         senderMillis += LEASE_MILLIS;
         assertThat(request()).isEqualTo(OBJECTS);
@@ -144,12 +145,23 @@ final class PauseCheckTest {
     void aClockOnThisMachineVouchesOnlyIfAllVotersRunHere(
             String ownHost, String peerHost, long machineOfPeer, SecondClock expected) {
         locate(ownHost, ownHost, peerHost);
-        peerMachine = machineOfPeer;
+        peerHello = handshake(machineOfPeer, 1);
         assertThat(check.vouches(2, 0, nowNanos)).isFalse();
         sender = new SenderClock(THIS_MACHINE);
         connect();
         assertThat(request()).isEqualTo(expected);
         assertThat(check.checkAlone()).as("the node's own ports").isEqualTo(IS_ABSENT);
+    }
+
+    @Test
+    void theTimeOfARestartedPeerIsNotComparedWithThatOfItsPreviousProcess() {
+        assertThat(check.vouches(2, senderMillis, nowNanos)).isFalse();
+        pass(10);
+        renewLease();
+        assertThat(check.vouches(2, senderMillis, nowNanos)).isTrue();
+
+        peerHello = handshake(OTHER_MACHINE, 2);
+        assertThat(check.vouches(2, senderMillis, nowNanos)).isFalse();
     }
 
     @Test
@@ -205,6 +217,10 @@ final class PauseCheckTest {
                 .mapToObj(id -> new Member(id, Member.Role.VOTER, hosts[id] + ":710" + id, "h:1", "", 0, 0, false))
                 .toList();
         check.locate(0, Configuration.founding(voters));
+    }
+
+    private static Hello handshake(long machineId, long bootId) {
+        return Hello.newBuilder().setMachineId(machineId).setBootId(bootId).build();
     }
 
     private void connect() {

@@ -27,8 +27,8 @@ import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.model.status.PlacementState;
 import io.tenure.model.status.Published;
 import io.tenure.model.status.RenewalCounts;
-import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -430,7 +430,7 @@ final class RaftAgentTest {
         RaftAgent.Observers observers = new RaftAgent.Observers(
                 snapshots,
                 published,
-                new PauseCheck(clock::get, published, false, peer -> MachineId.NONE),
+                new PauseCheck(clock::get, published, false, _ -> Hello.getDefaultInstance()),
                 new Silent());
         return new RaftAgent(settings, state, members, observers, clock::get, queues);
     }

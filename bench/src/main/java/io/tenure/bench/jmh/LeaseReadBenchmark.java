@@ -22,6 +22,7 @@ import io.tenure.protocol.MachineId;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Role;
@@ -118,7 +119,10 @@ public class LeaseReadBenchmark extends Forked {
                         store,
                         published,
                         new PauseCheck(
-                                new Clock.OfMachine(MachineId.current()), published, false, peer -> MachineId.NONE),
+                                new Clock.OfMachine(MachineId.current()),
+                                published,
+                                false,
+                                _ -> Hello.getDefaultInstance()),
                         0.01,
                         () -> "",
                         Map.of(),

@@ -83,6 +83,20 @@ final class PauseScripts {
         ScriptedCluster.check(world.node(0).validLease() != null, "the lease has ended too early for this script");
     }
 
+    static void boundedReadsAtAPausedLeader(World world) {
+        PauseScripts script = new PauseScripts(world);
+        script.cluster.advanceMillis(100);
+        script.withoutMajority(
+                () -> script.requireServed("a new client", get(script.clientOf(0, 0), ReadMode.BOUNDED)));
+        script.pauseLeader(List.of(0));
+        DirectClient client = script.clientOf(0, 0);
+        // The heartbeats that nobody answers must not make the data seem new, during the lease or after it.
+        for (int i = 0; i < 30; i++) {
+            script.requireUnserved("a bounded read", get(client, ReadMode.BOUNDED));
+            script.cluster.advanceMillis(RESPONSE_MILLIS);
+        }
+    }
+
     static void holderOfAPausedLeader(World world) {
         PauseScripts script = new PauseScripts(world);
         script.makeHolder(LEARNER);

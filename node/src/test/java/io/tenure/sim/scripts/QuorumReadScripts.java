@@ -21,6 +21,7 @@ import io.tenure.sim.world.Scenario;
 import io.tenure.sim.world.SimClient;
 import io.tenure.sim.world.World;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Scripts in which the clocks of the first leader, node 0, stop. A majority must confirm its reads, because all nodes
@@ -86,7 +87,11 @@ final class QuorumReadScripts {
                 ClientRequest.newBuilder()
                         .setMembers(MembersRequest.newBuilder().setBasedOn(-1)),
                 failingCondition(session));
-        script.checkAcrossDeposal(0, requests, List.of(1, 2, 3));
+        // The ports send no BOUNDED requests.
+        Predicate<ClientRequest.Builder> isSent = request -> cause != Cause.OWN_PORT
+                || (request.getGet().getMode() != ReadMode.BOUNDED
+                        && request.getScan().getMode() != ReadMode.BOUNDED);
+        script.checkAcrossDeposal(0, requests.stream().filter(isSent).toList(), List.of(1, 2, 3));
     }
 
     /** One of five voters still follows the deposed leader. The two are no quorum. */

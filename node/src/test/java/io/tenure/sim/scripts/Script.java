@@ -924,6 +924,8 @@ public enum Script {
             world -> QuorumReadScripts.atADeposedLeader(world, Cause.OWN_PORT)),
     /** No client gets an old value from a leader that has paused, however wrong its clock is, and wherever it runs. */
     CLIENTS_OF_A_PAUSED_LEADER(PauseScripts::scenario, PauseScripts::clientsOfAPausedLeader),
+    /** A leader serves bounded reads by itself, and does not take its data for new after a pause. */
+    BOUNDED_READS_AT_A_PAUSED_LEADER(PauseScripts::scenario, PauseScripts::boundedReadsAtAPausedLeader),
     /** A leader that has paused passes its lease on to no follower that is cut off with it. */
     HOLDER_OF_A_PAUSED_LEADER(PauseScripts::scenario, PauseScripts::holderOfAPausedLeader),
     /** A holder that has paused does not use its read lease for a client whose clock shows the pause. */
