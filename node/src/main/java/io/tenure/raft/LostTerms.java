@@ -57,7 +57,10 @@ final class LostTerms {
     /** This leader steps down because no majority has responded. */
     void onMajorityLost() {
         onLost();
-        majorityLossCountsUntilNanos = seriesEndNanos;
+        // A cluster that has yet to find its timing loses its majority without any slow disk.
+        if (node.hasFastFailover()) {
+            majorityLossCountsUntilNanos = seriesEndNanos;
+        }
     }
 
     /** Returns how long a leadership that begins now waits for voters that have not responded yet. */

@@ -152,6 +152,21 @@ final class TimingChoiceTest {
         assertThat(leader.isLeader()).isFalse();
     }
 
+    @Test
+    void aMajorityLostUnderLanDoesNotProlongALeadershipUnderGeo() {
+        TestNode node = leader();
+        beat(node);
+        node.advanceMillis(351);
+        assertThat(node.isLeader()).isFalse();
+        node.turn(new Input.Measured(Map.of(1, DISTANT, 2, DISTANT)));
+        Peers.elect(node, 1);
+        assertThat(node.raft().hasGeoTiming()).isTrue();
+
+        node.advanceMillis(2201);
+
+        assertThat(node.isLeader()).isFalse();
+    }
+
     /** Otherwise, a pause between the two requests would go unnoticed. */
     @Test
     void afterAReturnToLanTheLeaseStillStartsAtTheRequestOfTheLongPromise() {
