@@ -71,7 +71,7 @@ final class SimEtcdPort implements StandInNode {
         this.replica = replica;
         SimNode node = process.node();
         random = new SplittableRandom((world.scenario().seed * 100 + node.id) * 1000 + node.boots);
-        forwarder = SimClient.forwarderOf(world, node.id, random);
+        forwarder = SimClient.forwarderOf(world, node.id, replica.pauses()::timeMillis, random);
         service = new EtcdService(this, new MetricsPage(false, () -> ""));
         store().onApplied(this::wakeIfApplied);
         afterPass(() -> service.start(() -> isListening = true));
