@@ -111,6 +111,9 @@ public final class SettingsKeys {
         if (prefix.isEmpty() && key.equals("adaptiveTiming")) {
             return "delete it: without a profile and times of its own, a cluster chooses its timing itself";
         }
+        if (prefix.isEmpty() && key.equals("dataFormat")) {
+            return "delete it: every cluster gets the newest storage format";
+        }
         int dot = key.indexOf('.');
         String parent = dot < 0 ? null : nearest(key.substring(0, dot), TOP);
         if (parent != null && GROUPS.containsKey(parent + ".")) {

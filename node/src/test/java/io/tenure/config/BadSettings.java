@@ -321,6 +321,9 @@ public final class BadSettings {
                 "adaptiveTiming: true",
                 ":7: adaptiveTiming is not a setting; delete it: without a profile and times of its own, a cluster"
                         + " chooses its timing itself");
+        added(
+                "dataFormat: 6",
+                ":7: dataFormat is not a setting; delete it: every cluster gets the newest storage format");
         added("profile: wan", ":7: profile: wan is not allowed; allowed: auto, lan, geo, assignment");
         added("profile:", ":7: profile has no value; allowed: auto, lan, geo, assignment");
         added(

@@ -271,7 +271,7 @@ public final class ClusterCommands {
             name = "placement",
             description = {
                 "Estimate the clients' latency with each node as leader.",
-                "It also forecasts early commit, read leases and learners.",
+                "It also forecasts read leases and learners.",
                 "The estimates cover network latency only, from round-trip times that the leader has collected."
             },
             footerHeading = Subcommand.EXAMPLES,
@@ -301,7 +301,8 @@ public final class ClusterCommands {
             name = "transfer",
             description = {
                 "Transfer leadership to another node.",
-                "Other clients wait for a few round trips and see no error."
+                "Other clients wait for a few round trips and see no error.",
+                "By default, the cluster then makes no move for lower latency for an hour."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = {"  kv transfer", "  kv transfer 2"})
