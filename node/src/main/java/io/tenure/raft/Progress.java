@@ -59,7 +59,7 @@ final class Progress {
     /** The snapshot transfer, or null. A follower needs one if it lacks compacted entries or is out of memory. */
     private SnapshotSending sending;
 
-    final ReceivedStamps stamps = new ReceivedStamps();
+    final ReceivedStamps receivedStamps = new ReceivedStamps();
 
     /** The index that a learner must reach next: the leader's last index at {@link #goalNanos}. */
     private long goalIndex;

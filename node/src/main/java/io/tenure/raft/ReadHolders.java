@@ -101,7 +101,7 @@ final class ReadHolders {
                 && !follower.isLagging()
                 && !follower.isDiskFull()
                 && !follower.isProbing()
-                && grants.grant(follower.peer, node.now, follower.stamps.receivedNanos());
+                && grants.grant(follower.peer, node.now, follower.receivedStamps.receivedNanos());
         if (isGranted) {
             recordPrefixes(node.configuration().member(follower.peer));
         }

@@ -188,12 +188,12 @@ final class Replication {
      * follower has every committed entry.
      */
     private Message.Echo echoFor(Progress follower, long lastIndex) {
-        follower.stamps.confirmBy(lease, node.now);
-        if (follower.stamps.echoable() == 0 || !isCommitIndexCurrent.getAsBoolean()) {
+        follower.receivedStamps.confirmBy(lease, node.now);
+        if (follower.receivedStamps.echoable() == 0 || !isCommitIndexCurrent.getAsBoolean()) {
             return null;
         }
         boolean grants = lastIndex == node.log.lastIndex() && holders.grant(follower);
-        return new Message.Echo(follower.stamps.echoable(), offers.committedOrOffered(), grants);
+        return new Message.Echo(follower.receivedStamps.echoable(), offers.committedOrOffered(), grants);
     }
 
     /**

@@ -200,8 +200,7 @@ final class CanonicalForm {
             case "lastHeardNanos", "hasHeard" -> !scope.preVotes;
             case "reads" -> object instanceof Raft && !scope.followerReads;
             case "ackSeq" -> scope.quorumReads == 0 && !scope.strict;
-            case "readLease", "holders", "stamp", "stampReceivedNanos", "followedLeader", "followedTerm" ->
-                !scope.holder;
+            case "readLease", "holders", "receivedStamps", "followedLeader", "followedTerm" -> !scope.holder;
             case "isHeld" -> (long) get(object, "endNanos") - now <= 0;
             case "heard" -> leads && !isPending(now, (Map<?, ?>) get(object, "waitByHolder"));
             default -> false;

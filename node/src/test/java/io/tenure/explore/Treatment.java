@@ -53,7 +53,7 @@ enum Treatment {
                 "LeaderLease.sentNanos")) {
             treatments.put(name, TIME_WITHIN_LEASE);
         }
-        for (String name : List.of("Progress.stampReceivedNanos", "Reached.sinceNanos")) {
+        for (String name : List.of("ReceivedStamps.echoableReceivedNanos", "Reached.sinceNanos")) {
             treatments.put(name, TIME_WITHIN_READ_LEASE);
         }
         for (String name : List.of(
@@ -185,6 +185,8 @@ enum Treatment {
                 "HeldLease.keys",
                 "HeldLease.concerning", // this and the next two: no scope has prefixes
                 "ReadHolders.concerning",
+                "Lease.startNanos", // derived from its end
+                "ReceivedStamps.waitingReceivedNanos", // a second clock vouches for every message
                 "Lease.prefixes");
     }
 
