@@ -14,6 +14,7 @@ import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.SleepClock;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
@@ -71,7 +72,9 @@ final class SimEtcdPort implements StandInNode {
         this.replica = replica;
         SimNode node = process.node();
         random = new SplittableRandom((world.scenario().seed * 100 + node.id) * 1000 + node.boots);
-        forwarder = SimClient.forwarderOf(world, node.id, replica.pauses()::timeMillis, random);
+        // A reading of the replica's own clock could pause the process, and the forwarder would be entered again.
+        SleepClock time = new SleepClock(node.clock::nanoTime, node.clock::wallMillis);
+        forwarder = SimClient.forwarderOf(world, node.id, time::sinceEpochMillis, random);
         service = new EtcdService(this, new MetricsPage(false, () -> ""));
         store().onApplied(this::wakeIfApplied);
         afterPass(() -> service.start(() -> isListening = true));
