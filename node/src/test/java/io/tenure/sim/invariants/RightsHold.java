@@ -5,14 +5,18 @@ import io.tenure.api.etcd.model.EtcdModel;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
+import io.tenure.raft.Role;
 import io.tenure.security.User;
 import io.tenure.security.Users;
 import io.tenure.sim.world.SimNode;
 import io.tenure.storage.entry.Operation;
 import io.tenure.storage.entry.SessionTag;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
@@ -33,6 +37,9 @@ public final class RightsHold extends Invariant {
     /** The prefixes that each user may write, from each index on. */
     private final TreeMap<Long, Map<String, List<String>>> prefixes = new TreeMap<>(Map.of(0L, Map.of()));
 
+    /** The entries that a leader has made without a client. A power failure can erase the tag that says so. */
+    private final Set<EntryId> leadersOwn = new HashSet<>();
+
     private long checkedUpTo;
 
     RightsHold(CommittedLog committed, EtcdResponsesMatchTheLog responses) {
@@ -46,11 +53,19 @@ public final class RightsHold extends Invariant {
 
     @Override
     void onTurn(SimNode node, long firstChanged) {
+        for (long index = firstChanged; node.raft.role() == Role.LEADER && index <= node.log.lastIndex(); index++) {
+            Entry entry = node.log.entry(index);
+            if (entry != null && entry.session() == SessionTag.LEADER) {
+                leadersOwn.add(new EntryId(index, entry.term()));
+            }
+        }
         while (checkedUpTo < committed.lastIndex()) {
             Entry entry = committed.get(++checkedUpTo).entry();
             if (entry != null && Operation.USER.begins(entry)) {
                 onUser(entry, checkedUpTo);
-            } else if (entry != null && entry.session() != SessionTag.LEADER) {
+            } else if (entry != null
+                    && entry.session() != SessionTag.LEADER
+                    && !leadersOwn.contains(new EntryId(checkedUpTo, entry.term()))) {
                 check(checkedUpTo, model().changeAt(checkedUpTo));
             }
         }
