@@ -577,7 +577,6 @@ public final class ClientGateway implements Stage {
     }
 
     private void submitForPublish(GatewayClient host, ClientRequest deciding) {
-
         if (deciding.hasTransaction()) {
             // Disable early commit: Pub/Sub messages are delivered only after the leader itself has committed.
             onTransaction(host, deciding, SetFrame.NO_NODE);

@@ -344,7 +344,6 @@ final class RaftAgent implements Stage {
                 step(health.measured());
             }
             published.setRoundTripNanos(health.ownRoundTripNanos());
-
             members.confirming().predict(raft.configuration(), placement);
         }
     }
