@@ -2,6 +2,7 @@ package io.tenure.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.raft.lease.OldLease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,16 @@ final class EchoTest {
         stamp(leader, STAMP + 1, false);
         Peers.ackLast(leader, 2);
         assertThat(nextEcho(leader)).isEqualTo(STAMP);
+    }
+
+    /** Its commit index may be below what its predecessor has acknowledged. */
+    @Test
+    void aLeaderThatWaitsForAnOldLeaseEchoesNothing() {
+        TestNode node = TestNode.of(0, Tuning.of(3)).with(new HardState(1, 2, 0), 0);
+        TestNode leader = Peers.elect(node, 1, new OldLease(2, 1, 0, 300));
+        stamp(leader, STAMP, true);
+        assertThat(leader.isLeased()).isTrue();
+        assertThat(nextEcho(leader)).isZero();
     }
 
     private static TestNode leaderOf(int voters) {
