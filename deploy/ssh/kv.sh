@@ -127,6 +127,7 @@ save_backup() {
 }
 
 # Like kv backup, it keeps a file that has a higher index or term, or is of another cluster.
+# Any other file stays for one generation, unless it is incomplete and would push out an earlier one.
 commit_backup() { # NEW_FILE TARGET
   local old="" number=1 old_id old_index old_term new_id new_index new_term
   sync -- "$1"
@@ -138,6 +139,9 @@ commit_backup() { # NEW_FILE TARGET
     mv -- "$2" "$2.kept-$number"
     say "$me: warning: the earlier backup was kept as $2.kept-$number, because it is of cluster $old_id at index $old_index" \
       "and term $old_term, and the new one of $new_id at index $new_index and term $new_term. The cluster may have lost its data" >&2
+  elif [ -s "$2" ] && { [ ! -e "$2.previous" ] || { [ -n "$old" ] && tail -n 1 -- "$2" | grep -q '^end '; }; }; then
+    rm -f -- "$2.previous"
+    ln -- "$2" "$2.previous" 2> /dev/null || mv -- "$2" "$2.previous"
   fi
   mv -f -- "$1" "$2"
   sync -- "$(dirname -- "$2")"

@@ -86,6 +86,20 @@ final class LostDataTest {
     }
 
     @Test
+    void aBackupAfterAMistakeKeepsTheGoodOne() throws Exception {
+        start(1);
+        Path backup = directory.resolve("backup");
+        client.set("app/a", "old");
+        kv("backup", backup.toString());
+        client.delete("app/a");
+
+        assertThat(kv("backup", backup.toString()).err()).isEmpty();
+
+        assertThat(backup).content().doesNotContain("app/a old");
+        assertThat(directory.resolve("backup.previous")).content().contains("app/a old");
+    }
+
+    @Test
     void aResetListenerNeverRunsOnTheThreadThatRenewsKeys() throws Exception {
         start(1);
         List<String> threads = new CopyOnWriteArrayList<>();

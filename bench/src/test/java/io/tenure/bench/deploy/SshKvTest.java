@@ -43,7 +43,22 @@ final class SshKvTest {
         assertThat(run("echo \"${*:3}\"", "kv -o json backup file --timeout 9s").exitCode())
                 .isZero();
         assertThat(scratch.resolve("file")).hasContent("-o json backup - --timeout 9s");
-        assertThat(scratch).isDirectoryNotContaining("glob:**/file.*");
+        assertThat(scratch.resolve("file.previous")).hasContent("old");
+        assertThat(scratch.toFile().list())
+                .filteredOn(name -> name.startsWith("file"))
+                .hasSize(2);
+    }
+
+    @Test
+    void aReplacedBackupIsKeptForOneGenerationUnlessItIsCutOff() throws Exception {
+        String onHost = "printf 'tenure-backup 1 a t c\\ntenure-snapshot 2\\nlast %s 1\\n%s\\n'";
+        for (int index = 1; index <= 4; index++) {
+            assertThat(run(onHost.formatted(index, index == 3 ? "cut" : "end 0 0123abcd"), "kv backup file")
+                            .exitCode())
+                    .isZero();
+        }
+        assertThat(scratch.resolve("file")).content().contains("last 4");
+        assertThat(scratch.resolve("file.previous")).content().contains("last 2");
     }
 
     @ParameterizedTest

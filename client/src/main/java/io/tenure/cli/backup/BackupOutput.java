@@ -7,6 +7,7 @@ import io.tenure.protocol.SnapshotCheck;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -35,6 +36,7 @@ public final class BackupOutput implements BackupTarget {
     static final String TEMPORARY_PREFIX = ".tenure-backup-";
 
     private final Function<BackupHeader, Path> naming;
+    private final boolean keepsPrevious;
     private final Consumer<String> warnings;
     private final Path temporary;
     private final FileChannel file;
@@ -55,11 +57,13 @@ public final class BackupOutput implements BackupTarget {
                     "'" + name + "' is not the name of a regular file or a pipe; use - for standard output, or --dir");
         }
         Path target = Files.exists(named) ? named.toRealPath() : named;
-        return new BackupOutput(target.getParent(), header -> target, warnings);
+        return new BackupOutput(target.getParent(), header -> target, true, warnings);
     }
 
     /** Creates the temporary file at once, so that a bad path is reported before the cluster does any work. */
-    BackupOutput(Path directory, Function<BackupHeader, Path> naming, Consumer<String> warnings) throws IOException {
+    BackupOutput(Path directory, Function<BackupHeader, Path> naming, boolean keepsPrevious, Consumer<String> warnings)
+            throws IOException {
+        this.keepsPrevious = keepsPrevious;
         this.naming = naming;
         this.warnings = warnings;
         try {
@@ -146,6 +150,8 @@ public final class BackupOutput implements BackupTarget {
         Optional<StoredBackup> earlier = StoredBackup.read(target);
         if (earlier.isPresent() && !earlier.get().isSupersededBy(taken)) {
             warnings.accept(earlier.get().keepDespite(taken));
+        } else if (keepsPrevious) {
+            keepPrevious();
         }
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         saved = new StoredBackup(target, taken.clusterId(), taken.index(), taken.term());
@@ -155,6 +161,32 @@ public final class BackupOutput implements BackupTarget {
             try (FileChannel directory = FileChannel.open(target.getParent(), StandardOpenOption.READ)) {
                 directory.force(true);
             }
+        }
+    }
+
+    /** Nothing in a backup shows that it was taken after a mistake, so the one before it stays for one generation. */
+    private void keepPrevious() throws IOException {
+        Path previous = Path.of(URI.create(target.toUri() + ".previous"));
+        if (!Files.exists(target) || Files.size(target) == 0 || (Files.exists(previous) && !isIntact(target))) {
+            return;
+        }
+        Files.deleteIfExists(previous);
+        try {
+            Files.createLink(previous, target); // Unlike a rename, it leaves no moment without the file.
+        } catch (FileSystemException | UnsupportedOperationException noHardLinks) {
+            Files.move(target, previous);
+        }
+    }
+
+    private boolean isIntact(Path backup) {
+        try {
+            StoredBackup.read(backup)
+                    .orElseThrow(() -> new IOException("it is not a backup"))
+                    .verify();
+            return true;
+        } catch (IOException e) {
+            warnings.accept("the earlier file " + backup + " is not kept, because " + e.getMessage());
+            return false;
         }
     }
 

@@ -103,13 +103,46 @@ final class BackupDirectoryTest {
     @Test
     void aFileOfAnotherClusterIsKeptEachTime() throws IOException {
         for (String cluster : List.of("a", "b", "c", "c")) {
-            try (BackupOutput output = BackupOutput.toFile(path.resolve("my #1").toString(), warnings::add)) {
-                output.begin(header(cluster, 0));
-                output.append(ByteString.copyFromUtf8(snapshot(5)));
-                output.commit();
-            }
+            saveAs("my #1", cluster, 5);
         }
-        assertThat(path.toFile().list()).containsOnly("my #1", "my #1.kept-1", "my #1.kept-2");
+        assertThat(path.toFile().list()).containsOnly("my #1", "my #1.previous", "my #1.kept-1", "my #1.kept-2");
+    }
+
+    @Test
+    void aReplacedFileIsKeptForOneGeneration() throws IOException {
+        for (long index = 1; index <= 3; index++) {
+            saveAs("file", "a", index);
+        }
+        assertThat(path.toFile().list()).containsOnly("file", "file.previous");
+        assertThat(path.resolve("file")).content().contains("last 3 ");
+        assertThat(path.resolve("file.previous")).content().contains("last 2 ");
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void aCorruptFileDoesNotReplaceThePreviousOne() throws IOException {
+        saveAs("file", "a", 1);
+        truncate(saveAs("file", "a", 2));
+        saveAs("file", "a", 3);
+        assertThat(path.resolve("file.previous")).content().contains("last 1 ");
+    }
+
+    @Test
+    void aFileThatIsNoBackupIsKeptUnlessItIsEmpty() throws IOException {
+        Files.createFile(path.resolve("empty"));
+        Files.writeString(path.resolve("notes"), "mine");
+        saveAs("empty", "a", 1);
+        saveAs("notes", "a", 1);
+        assertThat(path.toFile().list()).containsOnly("empty", "notes", "notes.previous");
+    }
+
+    private StoredBackup saveAs(String name, String cluster, long index) throws IOException {
+        try (BackupOutput output = BackupOutput.toFile(path.resolve(name).toString(), warnings::add)) {
+            output.begin(header(cluster, 0));
+            output.append(ByteString.copyFromUtf8(snapshot(index)));
+            output.commit();
+            return output.saved();
+        }
     }
 
     private static StoredBackup truncate(StoredBackup backup) throws IOException {

@@ -38,19 +38,19 @@ import java.util.stream.Collectors;
  * Creates the data directory of a new one-member cluster from a {@link SavedState}. Until it is complete, the directory
  * has a marker that keeps a node from starting and lets the restore be repeated.
  *
- * <p>The new log begins above the old data's last index by their age in microseconds. No log grows by a million entries
- * a second, so revisions and fencing tokens are higher than any that the old cluster, or an earlier restore of the same
- * data, has issued. The wall clock's own microseconds would have 16 digits, which Lua's cjson rounds.
+ * <p>The new log begins at the time since 2026 in units of 10 microseconds, whatever data it gets. Unless a log has
+ * grown by 100,000 entries a second on average, revisions and fencing tokens are thus higher than any that an old
+ * cluster has issued. Microseconds would soon have 16 digits, which Lua's cjson rounds.
  */
 public final class Restore {
     /** The clocks of the machines that take a backup and restore it may differ by this much. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
-    /** It is added to the age, so that tokens also rise if a wrong clock hides that the old cluster has run on. */
-    private static final long INDEX_JUMP_MIN = 1_000_000_000;
+    private static final Instant INDEX_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
+    private static final int MICROS_PER_INDEX = 10;
 
-    /** Data that do not record their time have a tenth of the age of this date, which keeps 14 digits for decades. */
-    private static final Instant UNDATED_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
+    /** For data that are ahead of the clock, so that tokens also rise if it hides that the old cluster has run on. */
+    private static final long INDEX_JUMP_MIN = 1_000_000_000;
 
     /** What was restored, and the index after which the new log begins. */
     public record Created(int keys, long baseIndex, Set<String> users) {}
@@ -110,7 +110,7 @@ public final class Restore {
         if (!ignoresClock && !now.isAfter(savedAt.minus(CLOCK_SKEW_MAX))) {
             throw new StorageException("the clock of this machine shows " + now.truncatedTo(ChronoUnit.SECONDS)
                     + ", but the old data are from " + savedAt.truncatedTo(ChronoUnit.SECONDS)
-                    + ". New revisions depend on their age, so fencing tokens could repeat. Correct the"
+                    + ". New revisions depend on the clock, so fencing tokens could repeat. Correct the"
                     + " clock. If it is right and the earlier one was wrong, add --ignore-clock");
         }
     }
@@ -121,9 +121,9 @@ public final class Restore {
      */
     public Instant timeOfUndatedData() {
         Instant now = clock.instant();
-        return now.isBefore(UNDATED_ORIGIN)
+        return now.isBefore(INDEX_ORIGIN)
                 ? now
-                : now.minus(Duration.between(UNDATED_ORIGIN, now).dividedBy(10));
+                : now.minus(Duration.between(INDEX_ORIGIN, now).dividedBy(MICROS_PER_INDEX));
     }
 
     private void requireEmpty() {
@@ -174,10 +174,8 @@ public final class Restore {
             RequiredSecurity.checkForUsers(settings);
         }
         // The base index also distinguishes the clusters that a script restores on several hosts at once.
-        long ageMicros = TimeUnit.MICROSECONDS.convert(Duration.between(savedAt, clock.instant()));
         EntryId last = StateLoader.moveReservedKeys(state);
-        EntryId base =
-                new EntryId(last.index() + INDEX_JUMP_MIN + Math.max(ageMicros, -INDEX_JUMP_MIN / 2), last.term());
+        EntryId base = new EntryId(baseIndex(last.index(), savedAt), last.term());
         StorageFormat format = state.store().format().rewrittenAt(base.index());
         writeSnapshot(state, base, format);
         new SnapshotReader(disk, directory.snapshot()).read(new SnapshotReader.Ignoring());
@@ -190,6 +188,21 @@ public final class Restore {
                         .withInstall(base)
                         .withInstalled());
         return new Created(state.store().keyCount(), base.index(), namesOf(usersOf(state)));
+    }
+
+    /**
+     * Only data that are ahead of the clock jump by their age. Any others would get ahead by that jump, and the tokens
+     * of the next restore would fall.
+     */
+    private long baseIndex(long lastIndex, Instant savedAt) {
+        long clockIndex = microsSince(INDEX_ORIGIN) / MICROS_PER_INDEX;
+        return clockIndex > lastIndex
+                ? clockIndex
+                : lastIndex + INDEX_JUMP_MIN + Math.max(microsSince(savedAt), -INDEX_JUMP_MIN / 2);
+    }
+
+    private long microsSince(Instant time) {
+        return TimeUnit.MICROSECONDS.convert(Duration.between(time, clock.instant()));
     }
 
     /** Returns the names of the current users. Removed users still have {@code USER} records, and are left out. */

@@ -26,9 +26,15 @@ final class MoveFromEtcd {
     }
 
     /** It reads the whole file before it creates anything, so a refusal leaves nothing behind. */
-    Restore.Created run(String file, Restore restore, MemoryBounds memory, boolean dropsUsers) {
+    Restore.Created run(String file, Restore restore, MemoryBounds memory, boolean dropsUsers, boolean skipsHashCheck) {
         EtcdSnapshot.Contents contents =
                 new EtcdSnapshot(new FileDisk(), file).load(memory, settings.limits(), this::report);
+        if (!contents.hasChecksum() && !skipsHashCheck) {
+            throw new StorageException(file
+                    + " has no checksum, so it is probably a member's own database, which can lack acknowledged writes."
+                    + " Use a file of \"etcdctl snapshot save\". If etcd does not run, start it, so that it replays its log."
+                    + " To restore this file anyway, add --skip-hash-check");
+        }
         boolean hasUsers = contents.needsLogin() && !dropsUsers;
         if (hasUsers) {
             requireLogins();
@@ -36,10 +42,6 @@ final class MoveFromEtcd {
         out.println("Read the data of etcd up to revision "
                 + contents.state().last().index() + ", with "
                 + contents.state().store().leaseCount() + " of its leases.");
-        if (!contents.hasChecksum()) {
-            out.println(
-                    "The file has no checksum, so it is a member's own database. It lacks the last writes unless that member was up to date, and was stopped cleanly.");
-        }
         if (contents.detachedKeys() > 0) {
             out.println("The keys of leases that etcd no longer had (" + contents.detachedKeys()
                     + ") have no lease now. As in etcd, they never expire.");

@@ -141,8 +141,15 @@ final class RestoreCommands {
         @Parameters(
                 paramLabel = "BACKUP",
                 description =
-                        "The backup file, or - for standard input. From etcd, the file of \"etcdctl snapshot save\", or member/snap/db of a stopped member.")
+                        "The backup file, or - for standard input. From etcd, the file of \"etcdctl snapshot save\".")
         private String file;
+
+        @Option(
+                names = "--skip-hash-check",
+                description =
+                        "Accept a file of etcd that has no checksum, such as member/snap/db. It lacks acknowledged writes"
+                                + " unless that member was up to date and was stopped cleanly.")
+        private boolean skipsHashCheck;
 
         @Override
         Restore.Created create(
@@ -152,7 +159,7 @@ final class RestoreCommands {
                         file + " is a directory, not a backup. \"tenure recover\" reads a data directory");
             }
             if (!BackupArgument.isStream(file) && EtcdSnapshot.isOne(disk, file)) {
-                return new MoveFromEtcd(settings, out).run(file, restore, memory, dropsUsers);
+                return new MoveFromEtcd(settings, out).run(file, restore, memory, dropsUsers, skipsHashCheck);
             }
             return BackupArgument.read(disk, file, backup -> restore(backup, restore, memory, out));
         }

@@ -34,7 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class RestoreTest {
     private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
-    private static final long BASE_INDEX = 1_000_000_500;
+    /** 100,000 for each second of 2026. */
+    private static final long BASE_INDEX = 365L * 86_400 * 100_000;
+
     private static final String SETTINGS = """
             nodeId: 0
             clusterId: tenure
@@ -88,26 +90,42 @@ final class RestoreTest {
     }
 
     @Test
-    void theIndexRisesByTheAgeOfTheDataAndAlsoIfTheClockIsWrong() {
-        assertThat(baseIndexOfDataFrom(NOW.minusNanos(7_000))).isEqualTo(BASE_INDEX + 7);
-        assertThat(baseIndexOfDataFrom(NOW.minus(Duration.ofDays(1000))))
-                .as("14 digits")
-                .isBetween(86_400_000_000_000L, 99_999_999_999_999L);
-        assertThat(baseIndexOfDataFrom(NOW.plus(Duration.ofDays(1)))).isGreaterThan(500_000_000);
+    void aNewerBackupThatIsRestoredLaterGetsTheHigherIndex() {
+        long ofYesterday = baseIndex(500, NOW.minus(Duration.ofDays(1)), NOW);
+        long ofToday = baseIndex(900, NOW, NOW.plusSeconds(60));
+
+        assertThat(ofYesterday).isEqualTo(BASE_INDEX);
+        assertThat(ofToday).isEqualTo(BASE_INDEX + 60 * 100_000);
     }
 
     @Test
-    void undatedDataGetAHigherIndexAtEachLaterRestore() {
-        Instant now = new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), false).timeOfUndatedData();
+    void aRestoreOfAClusterThatWasJustRestoredDoesNotRunAheadOfLaterRestores() {
+        long second = baseIndex(BASE_INDEX + 10, NOW.plusSeconds(60), NOW.plusSeconds(7200));
+        long third = baseIndex(500, NOW, NOW.plusSeconds(7260));
 
-        assertThat(baseIndexOfDataFrom(now))
-                .as("100,000 for each second of 2026")
-                .isEqualTo(BASE_INDEX + 365L * 86_400 * 100_000);
+        assertThat(second).isGreaterThan(BASE_INDEX + 10).isLessThan(third);
     }
 
-    private long baseIndexOfDataFrom(Instant savedAt) {
-        return new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true)
-                .run(savedAt, () -> load(500), JournalFixture.random())
+    @Test
+    void theIndexHas14DigitsUntil2057() {
+        assertThat(baseIndex(500, NOW, Instant.parse("2057-01-01T00:00:00Z"))).isLessThan(100_000_000_000_000L);
+    }
+
+    @Test
+    void anIndexThatIsAheadOfTheClockRisesByABillionAndTheAgeOfTheData() {
+        long ahead = 2 * BASE_INDEX;
+        assertThat(baseIndex(ahead, NOW.minusNanos(7_000), NOW)).isEqualTo(ahead + 1_000_000_007);
+        assertThat(baseIndex(500, NOW, Instant.EPOCH)).isGreaterThan(500_000_000);
+
+        Instant undated =
+                new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), false).timeOfUndatedData();
+        assertThat(baseIndex(500, undated, NOW)).isEqualTo(BASE_INDEX);
+        assertThat(baseIndex(ahead, undated, NOW)).isEqualTo(ahead + 1_000_000_000 + BASE_INDEX);
+    }
+
+    private long baseIndex(long lastIndex, Instant savedAt, Instant now) {
+        return new Restore(new CrashDisk(), PARSED, Clock.fixed(now, ZoneOffset.UTC), true)
+                .run(savedAt, () -> load(lastIndex), JournalFixture.random())
                 .baseIndex();
     }
 

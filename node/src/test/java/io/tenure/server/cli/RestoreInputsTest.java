@@ -144,6 +144,28 @@ final class RestoreInputsTest {
     }
 
     @Test
+    void aFileOfEtcdWithoutAChecksumNeedsAFlag() throws IOException {
+        byte[] snapshot = EtcdSnapshotTarget.sample();
+        String database = Files.write(directory.resolve("db"), Arrays.copyOf(snapshot, snapshot.length - 32))
+                .toString();
+        String settings = settings("").toString();
+
+        assertThat(tenure("restore", "--without-users", "--conf", settings, database))
+                .isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("has no checksum", "etcdctl snapshot save", "--skip-hash-check");
+        assertThat(directory.resolve("new")).doesNotExist();
+
+        snapshot[snapshot.length - 1] ^= 1;
+        String corrupt = Files.write(directory.resolve("corrupt.db"), snapshot).toString();
+        assertThat(tenure("restore", "--skip-hash-check", "--without-users", "--conf", settings, corrupt))
+                .isEqualTo(Main.REFUSED);
+        assertThat(tenure("restore", "--skip-hash-check", "--without-users", "--conf", settings, database))
+                .as(printed)
+                .isZero();
+        assertThat(printed).contains("with 4 keys");
+    }
+
+    @Test
     void aBackupPassedAsTheSettingsFileGetsAClearError() throws IOException {
         Path file = Files.writeString(directory.resolve("backup"), "tenure-backup 1 old\n");
         assertThat(tenure("restore", "--conf", file.toString(), settings("").toString()))

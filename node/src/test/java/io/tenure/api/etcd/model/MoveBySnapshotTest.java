@@ -105,7 +105,8 @@ final class MoveBySnapshotTest {
         Path settings = Files.writeString(
                 dataDir.resolve("node.yaml"), ClusterWithPorts.yaml(0, "moved", dataDir, List.of(7100, 7200), ""));
         long revision = expected.getHeader().getRevision();
-        assertThat(TenureRun.succeed("restore", "--conf", settings.toString(), file.toString()))
+        String skips = "--skip-hash-check=" + file.endsWith("member/snap/db");
+        assertThat(TenureRun.succeed("restore", skips, "--conf", settings.toString(), file.toString()))
                 .contains("up to revision " + revision + ",");
         try (ClusterWithPorts cluster = new ClusterWithPorts("moved", dataDir, 1)) {
             cluster.setEtcdPorts(id -> true, "");
