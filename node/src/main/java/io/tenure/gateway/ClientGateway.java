@@ -118,7 +118,7 @@ public final class ClientGateway implements Stage {
         this.reports = new NodeReports(replica.published(), meter, clock);
         this.sender = new ResponseSender(queues, tickets, responses, gate, meter, reports, clock);
         this.backpressure = new Backpressure(limits, tickets, responses, sender, queues.core());
-        this.writes = new WriteIntake(replica, backpressure, reservations, meter, trace);
+        this.writes = new WriteIntake(replica, tickets, backpressure, reservations, meter, trace);
         this.watchRequests = new WatchRequests(
                 watches, replica.store(), new PositionCheck(backpressure, ring, this::leads), responses, sender);
         this.statusRequests = new StatusRequests(cluster, replica, limits, responses, reports, sender.recorder);
@@ -470,7 +470,7 @@ public final class ClientGateway implements Stage {
         if (!refuseForeignSession(
                 client, request.getId(), request.getTransaction().getSession())) {
             writes.beginFrame(leads(), confirmingNode);
-            writes.onTransaction(client, request, gate.caller().identity(), gate.usersVersion());
+            writes.onTransaction(client, request, gate.caller(), gate.usersVersion());
         }
     }
 

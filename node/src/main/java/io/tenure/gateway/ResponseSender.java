@@ -120,7 +120,7 @@ final class ResponseSender {
                 send(invalid.ticket(), slot -> responses.invalid(slot.requestId, invalid.reason()));
             case Response.Denied denied ->
                 send(denied.ticket(), slot -> {
-                    gate.access().audit().refused(slot.client.caller, "TRANSACTION", denied.reason());
+                    gate.access().audit().refused(slot.caller, "TRANSACTION", denied.reason());
                     return responses.denied(slot.requestId, denied.reason());
                 });
             case Response.ReusedId reused ->

@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import io.tenure.model.request.TicketBits;
 import io.tenure.model.status.CommitTimes;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.security.Caller;
 import io.tenure.stage.Clock;
 import java.util.Arrays;
 
@@ -54,6 +55,9 @@ final class Tickets {
 
         /** The read mode, or null if the request is not a read. */
         ReadMode mode;
+
+        /** Whose transaction this is, which the leader may still deny. It is null for other requests. */
+        Caller caller;
 
         /** The version of the user table that authorized the request. */
         long usersVersion;
@@ -167,6 +171,7 @@ final class Tickets {
         used--;
         if (slot.open == 0) {
             slot.client = null;
+            slot.caller = null;
             slot.mode = null;
             slot.ticket = TicketBits.nextUse(slot.ticket);
             free[freeCount++] = TicketBits.slot(ticket);

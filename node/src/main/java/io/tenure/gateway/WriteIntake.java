@@ -1,16 +1,19 @@
 package io.tenure.gateway;
 
+import com.google.protobuf.ByteString;
 import io.tenure.model.status.Published;
 import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import java.util.List;
 
 /** Counts, traces and queues the writes that have been validated and authorized. Confined to the network thread. */
 final class WriteIntake {
     private final Published published;
+    private final Tickets tickets;
     private final Backpressure backpressure;
     private final KeyReservations reservations;
     private final GatewayMeter meter;
@@ -25,11 +28,13 @@ final class WriteIntake {
 
     WriteIntake(
             ReplicaView replica,
+            Tickets tickets,
             Backpressure backpressure,
             KeyReservations reservations,
             GatewayMeter meter,
             RequestTrace trace) {
         this.published = replica.published();
+        this.tickets = tickets;
         this.backpressure = backpressure;
         this.reservations = reservations;
         this.meter = meter;
@@ -61,7 +66,7 @@ final class WriteIntake {
         }
     }
 
-    void onTransaction(GatewayClient client, ClientRequest request, Identity user, long usersVersion) {
+    void onTransaction(GatewayClient client, ClientRequest request, Caller caller, long usersVersion) {
         if (leads) {
             client.writes++;
             client.writtenBytes += request.getSerializedSize();
@@ -74,9 +79,21 @@ final class WriteIntake {
         }
         long ticket = admit(client, request.getId(), usersVersion);
         if (ticket != Tickets.NONE) {
+            tickets.find(ticket).caller = originOf(request, caller);
+            Identity user = caller.identity();
             ClientRequest named = withLeaseUser(request, user);
             backpressure.afterOffer(client, ticket, reservations.offerTransaction(ticket, named, user, usersVersion));
         }
+    }
+
+    /** The etcd port sends a revocation as root, and names its user. */
+    private static Caller originOf(ClientRequest request, Caller caller) {
+        String user = request.getTransaction().getLeaseUser();
+        return user.isEmpty()
+                        || caller.port() != Caller.Port.FORWARDER
+                        || caller.identity().kind() != Identity.Kind.ROOT
+                ? caller
+                : caller.as(new Identity(Identity.Kind.USER, user, ByteString.EMPTY));
     }
 
     /** The right to a lease depends on its keys, which only the evaluation knows. */

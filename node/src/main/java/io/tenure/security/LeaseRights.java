@@ -13,9 +13,37 @@ import java.util.function.UnaryOperator;
  * @param firstKeyFrom returns the lease's first key that is not below the given one, or null
  */
 public record LeaseRights(Users users, String owner, UnaryOperator<ByteString> firstKeyFrom) {
-    /** Returns what a user needs to renew or revoke the lease, or to attach a key. */
+    /** Returns what a user needs to revoke the lease, or to attach a key. */
     public Needs toUse(String user) {
         return visitor -> declare(users.named(user), true, visitor);
+    }
+
+    /**
+     * Returns what a user needs to renew the lease. For its creator, one key is enough. Otherwise, whoever attaches or
+     * copies a key would let the creator's keys expire.
+     */
+    public Needs toRenew(String user) {
+        return visitor -> {
+            ByteString ownKey = keyOfCreator(user);
+            if (ownKey == null) {
+                toUse(user).declare(visitor);
+            } else {
+                visitor.writes(ownKey);
+            }
+        };
+    }
+
+    /** Returns a key of the lease that its creator may write. It is null if there is none, or for any other user. */
+    private ByteString keyOfCreator(String user) {
+        User creator = users.withOwnerName(owner);
+        if (creator == null || !creator.name().equals(user)) {
+            return null;
+        }
+        return creator.record().getWritePrefixesList().stream()
+                .map(firstKeyFrom)
+                .filter(key -> key != null && creator.mayWrite(key))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns what a user needs to see the lease's TTL and keys. */

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.model.request.Response;
 import io.tenure.protocol.AcceptHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.Frames;
@@ -362,6 +363,24 @@ final class RequestGateTest {
             assertThat(ask(poser, forwarded(Identity.ROOT)).getReason())
                     .isEqualTo("only a node may send a request for another caller");
         }
+    }
+
+    @Test
+    void aRefusedUseOfALeaseIsAuditedUnderItsUser() {
+        TransactionRequest.Builder transaction = TransactionRequest.newBuilder()
+                .setSession(2)
+                .setNumber(1)
+                .setLeaseUser("other")
+                .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(utf8(KEY)));
+        // The etcd port forwards a revocation as root. Nobody else can have another user blamed.
+        for (Identity caller : List.of(identityOf(WRITER), Identity.ROOT)) {
+            ask(Identity.NODE, forwarded(caller).setTransaction(transaction));
+            node.drainRing();
+            node.replies.add(new Response.Denied(node.tickets.remove(), "no"));
+            node.gateway.doWork();
+        }
+        assertThat(node.audit.lines)
+                .containsExactly("refused user:writer TRANSACTION: no", "refused user:other TRANSACTION: no");
     }
 
     @Test

@@ -46,6 +46,29 @@ final class LeaseRightsTest {
     }
 
     @Test
+    void onlyTheCreatorRenewsALeaseWithKeysThatItMayNotWrite() {
+        keys.add(ByteString.copyFromUtf8("debug/k"));
+        assertThat(renewersOf("user:ann#1")).containsExactly("all");
+
+        keys.add(ByteString.copyFromUtf8("b/k"));
+        assertThat(renewersOf("user:ann#1")).containsExactly("ann", "all");
+        assertThat(renewersOf("user:bob#2")).containsExactly("bob", "all");
+        assertThat(List.of("", "root", "user:bob#9", "user:none#4"))
+                .allSatisfy(owner -> assertThat(renewersOf(owner)).containsExactly("all"));
+        assertThat(usersOf("user:bob#2")).containsExactly("all");
+    }
+
+    private List<String> renewersOf(String owner) {
+        return Stream.of("ann", "bob", "all", "none", "unknown")
+                .filter(name -> Decision.refusal(
+                                USERS,
+                                new Identity(Identity.Kind.USER, name, ByteString.EMPTY),
+                                rights(owner).toRenew(name))
+                        == null)
+                .toList();
+    }
+
+    @Test
     void aReaderSeesALeaseOnlyIfItMayReadAllItsKeys() {
         UserRecord record = UserRecord.newBuilder()
                 .setName("reader")

@@ -30,6 +30,8 @@ import io.tenure.api.redis.RespClient;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.Await;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -78,7 +80,11 @@ final class EtcdLeaseRightsTest {
     }
 
     private static long renew(String token, long id) throws Exception {
-        try (GrpcStream<LeaseId, LeaseResponse> stream = etcd.open(Rpc.LEASE_KEEP_ALIVE, as(token))) {
+        return renew(etcd, token, id);
+    }
+
+    private static long renew(GrpcClient client, String token, long id) throws Exception {
+        try (GrpcStream<LeaseId, LeaseResponse> stream = client.open(Rpc.LEASE_KEEP_ALIVE, as(token))) {
             stream.sendLast(lease(id).build());
             return stream.next(Await.TIMEOUT).getTTL();
         }
@@ -148,7 +154,10 @@ final class EtcdLeaseRightsTest {
 
             assertThat(renew(writer, id)).isEqualTo(600);
         }
-        secured.awaitAudit(secured.cluster().leader(), "user other_writer may not use the lease");
+        String audit = secured.awaitAudit(secured.cluster().leader(), "refused user:other_writer forwarder ");
+        assertThat(audit.lines().filter(line -> line.contains("user other_writer may not use the lease")))
+                .isNotEmpty()
+                .allMatch(line -> line.contains(" refused user:other_writer forwarder 127.0.0.1:"));
     }
 
     @Test
@@ -168,6 +177,52 @@ final class EtcdLeaseRightsTest {
         assertThat(call(writer, Rpc.RANGE, get("app/renamed")).getKvs(0).getLease())
                 .isEqualTo(id);
         assertThat(call(writer, Rpc.RANGE, get("free/copy")).getCount()).isZero();
+    }
+
+    @Test
+    void aHolderWhoseKeyWasCopiedRenewsUnderEveryLeaderAndAfterARestartFromASnapshot(@TempDir Path own)
+            throws Exception {
+        try (SecuredPorts ports =
+                new SecuredPorts(new SecuredCluster(own, 3, "", "snapshots: {everyLogBytes: 4 KiB}", true))) {
+            SecuredCluster cluster = ports.cluster();
+            String holder = ports.addUser("holder", "app/");
+            cluster.awaitEtcdPort(0);
+            try (GrpcClient first =
+                    cluster.connectEtcd(0, cluster.certificates().anonymous())) {
+                first.await(Rpc.LEASE_GRANT, grant(7, 600).build(), as(holder));
+                first.await(Rpc.PUT, put("app/k", "v").setLease(7).build(), as(holder));
+            }
+            try (RespClient redis = new RespClient(ports.connect(Visitor.ROOT, cluster.redisPort(1)))) {
+                assertThat(redis.call("copy", "app/k", "debug/k")).contains("1");
+            }
+            assertRenewsThroughEachNode(cluster, holder);
+
+            ports.root().transfer();
+            assertRenewsThroughEachNode(cluster, holder);
+
+            ports.root().set("filler", "x".repeat(8_000));
+            for (int id = 0; id < 3; id++) {
+                Path snapshot = cluster.directory(id).resolve("snapshot.txt");
+                Await.until(
+                        "the copy in " + snapshot,
+                        () -> Files.exists(snapshot)
+                                && Files.readString(snapshot, StandardCharsets.ISO_8859_1)
+                                        .contains("debug/k"));
+            }
+            cluster.stopAll();
+            cluster.startAll();
+            assertRenewsThroughEachNode(cluster, holder);
+        }
+    }
+
+    private static void assertRenewsThroughEachNode(SecuredCluster cluster, String token) throws Exception {
+        for (int id = 0; id < 3; id++) {
+            cluster.awaitEtcdPort(id);
+            try (GrpcClient client =
+                    cluster.connectEtcd(id, cluster.certificates().anonymous())) {
+                assertThat(renew(client, token, 7)).as("node %d", id).isEqualTo(600);
+            }
+        }
     }
 
     @Test

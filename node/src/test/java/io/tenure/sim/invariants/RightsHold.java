@@ -124,21 +124,28 @@ public final class RightsHold extends Invariant {
     }
 
     private boolean mayUse(String user, long lease, long keysIndex, long usersIndex) {
-        List<String> needed = model().keysOfLease(lease, keysIndex).stream()
-                .map(kv -> kv.getKey().toStringUtf8())
-                .toList();
+        List<String> needed = keysOf(lease, keysIndex);
         if (needed.isEmpty()) {
-            String value = committed
-                    .model()
-                    .at(LeaseKeys.of(lease), keysIndex)
-                    .getValue()
-                    .toStringUtf8();
-            if (value.equals("ended")) {
+            if (valueOf(lease, keysIndex).equals("ended")) {
                 return !prefixesOf(user, usersIndex).isEmpty();
             }
-            needed = prefixesOf(value.replaceAll(".*:|#.*", ""), usersIndex);
+            needed = prefixesOf(creatorOf(lease, keysIndex), usersIndex);
         }
         return (needed.isEmpty() ? List.of("") : needed).stream().allMatch(key -> mayWrite(user, key, usersIndex));
+    }
+
+    private List<String> keysOf(long lease, long index) {
+        return model().keysOfLease(lease, index).stream()
+                .map(kv -> kv.getKey().toStringUtf8())
+                .toList();
+    }
+
+    private String valueOf(long lease, long index) {
+        return committed.model().at(LeaseKeys.of(lease), index).getValue().toStringUtf8();
+    }
+
+    private String creatorOf(long lease, long index) {
+        return valueOf(lease, index).replaceAll(".*:|#.*", "");
     }
 
     /** A call has succeeded that began when {@code known} was, and that needs the keys with this prefix. */
@@ -169,7 +176,10 @@ public final class RightsHold extends Invariant {
     }
 
     private boolean mayRenew(String user, long lease, long keysIndex, long usersIndex) {
-        return model().leaseSeconds(lease, keysIndex) > 0 && mayUse(user, lease, keysIndex, usersIndex);
+        return model().leaseSeconds(lease, keysIndex) > 0
+                && (mayUse(user, lease, keysIndex, usersIndex)
+                        || (user.equals(creatorOf(lease, keysIndex))
+                                && keysOf(lease, keysIndex).stream().anyMatch(key -> mayWrite(user, key, usersIndex))));
     }
 
     private boolean wasTrueSince(long index, LongPredicate test) {

@@ -184,7 +184,7 @@ public final class KeepAliveStream extends ClientStream {
                 return true;
             }
             Needs needs =
-                    rights.of(lease, applied).toUse(call.caller().identity().user());
+                    rights.of(lease, applied).toRenew(call.caller().identity().user());
             return isFinal
                     ? rights.check(call.caller(), EtcdMethod.LEASE_KEEP_ALIVE, needs)
                     : rights.allow(call.caller(), needs);

@@ -279,7 +279,8 @@ public final class Leases {
             Exchange exchange,
             Consumer<Result.Evaluated> then) {
         node.transact(
-                Barriers.PORT,
+                // The leader audits a refused revocation under this address.
+                new Caller(Barriers.PORT.port(), exchange.caller().address(), Barriers.PORT.identity()),
                 transaction.setUsesHiddenKeys(true).build(),
                 LocalNode.TIMEOUT_MILLIS,
                 always.andThen(exchange.onResult(Result.Evaluated.class, then)));

@@ -247,18 +247,32 @@ final class LoginCallsTest {
                         call("bob", EtcdMethod.LEASE_REVOKE, lease(7))))
                 .extracting(RecordedCall::end)
                 .containsOnly(DENIED);
-        assertThat(renewedTtl("bob", 7)).isZero();
         assertThat(renewedTtl("alice", 7)).isEqualTo(10);
         assertThat(call("bob", EtcdMethod.PUT, put("b/k", "").setIgnoreLease(true))
                         .end())
                 .as("a key that keeps its lease")
                 .isEqualTo("OK ");
 
+        node.setUser("carol", "b/");
+        node.run();
+        assertThat(renewedTtl("carol", 7)).isZero();
         node.lags = true;
         node.delete("c/secret");
-        RecordedCall renewal = call("bob", EtcdMethod.LEASE_KEEP_ALIVE, lease(7));
+        RecordedCall renewal = call("carol", EtcdMethod.LEASE_KEEP_ALIVE, lease(7));
         catchUp();
         assertThat(renewal.take(LeaseResponse.class).get(0).getTTL()).isEqualTo(10);
+    }
+
+    @Test
+    void aCreatorRenewsItsLeaseWhileItMayWriteOneOfItsKeys() {
+        call("bob", EtcdMethod.LEASE_GRANT, grant(7, 10));
+        call("bob", EtcdMethod.PUT, put("b/k", "v").setLease(7));
+        call("alice", EtcdMethod.PUT, put("a/other", "v").setLease(7));
+        assertThat(renewedTtl("bob", 7)).isEqualTo(10);
+
+        node.delete("b/k");
+        node.run();
+        assertThat(renewedTtl("bob", 7)).isZero();
     }
 
     private long renewedTtl(String user, long id) {
