@@ -5,8 +5,8 @@ import io.tenure.protocol.proto.HistoryGap;
 import java.util.OptionalLong;
 
 /**
- * No node has the requested revision or time in its history. A read never returns another state instead, but this
- * exception names the nearest readable revisions.
+ * No node has the requested revision or time in its history, or a large deletion had then removed only a part of the
+ * requested keys. A read never returns another state instead, but this exception names the nearest readable revisions.
  */
 public final class HistoryUnavailableException extends InvalidRequestException {
     private static final long serialVersionUID = 1L;

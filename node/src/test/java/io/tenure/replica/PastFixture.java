@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsSnapshots;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HistoryReply;
@@ -216,6 +217,18 @@ final class PastFixture {
                 .setNumber(++writes);
         Stream.of(steps).forEach(transaction::addSteps);
         return record(ClientRequest.newBuilder().setTransaction(transaction));
+    }
+
+    /** Runs a step that may name a hidden key, and records no state. */
+    long executeUnrecorded(KeyStep.Builder step) {
+        return done(ClientRequest.newBuilder()
+                        .setTransaction(TransactionRequest.newBuilder()
+                                .setSession(session.getSession())
+                                .setBirthIndex(session.getBirthIndex())
+                                .setNumber(++writes)
+                                .setUsesHiddenKeys(HiddenKeys.contains(step.getKey()))
+                                .addSteps(step)))
+                .getIndex();
     }
 
     static KeyStep.Builder step(StepKind kind, String key) {

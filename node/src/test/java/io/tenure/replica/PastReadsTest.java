@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.kv.store.DeletionRecord;
+import io.tenure.model.request.KeyInterval;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
@@ -70,6 +73,33 @@ final class PastReadsTest {
         assertThat(past.memoryBytes).isZero();
         assertThat(past.memoryBytesPeak).isBetween(PastFixture.SLICE_BYTES / 2, PastFixture.SLICE_BYTES);
         assertThat(past.ask(scanAt(2)).getScan().getUpgradeRevision()).isOne();
+    }
+
+    @Test
+    void aDeletionThatOnlyTheEndOfASnapshotRecordsIsNotShownInPart() {
+        past.snapshots = "everyLogBytes: 64 KiB, keepLogBytes: 0";
+        past.bytesMax = "64 MiB";
+        past.start(1);
+        past.set("a1", "v");
+        long before = past.set("a2", "v");
+        KeySpan span = Spans.ofPrefix(ByteString.copyFromUtf8("a"));
+        KeyInterval range = KeyInterval.ofPrefix(new byte[] {'a'});
+        DeletionRecord record = new DeletionRecord(before + 1, 77, 1, 0, range, range).after(1, new byte[] {'a', '2'});
+        past.executeUnrecorded(step(StepKind.DELETE, "a1"));
+        past.executeUnrecorded(
+                step(StepKind.SET, "").setKey(HiddenKeys.DELETION).setValue(ByteString.copyFrom(record.value())));
+        long last = 0;
+        for (int i = 0; i < 400; i++) {
+            last = past.executeUnrecorded(
+                    step(StepKind.SET, "b" + i).setValue(ByteString.copyFromUtf8("v".repeat(4_000))));
+        }
+        cluster.passMillis(1_500);
+
+        assertThat(past.files("snapshot")).isNotEmpty();
+        // The second read knows the snapshot from the first.
+        assertThat(past.read(last, span, false)).isNull();
+        assertThat(past.read(last, span, true)).isNull();
+        assertThat(past.read(before, span, false)).hasSize(2);
     }
 
     private static KeyStep.Builder randomStep(SplittableRandom random) {

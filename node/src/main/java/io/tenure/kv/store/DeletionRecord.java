@@ -74,6 +74,16 @@ public record DeletionRecord(
                 firstIndex, session, number, deleted + keys, range, new KeyInterval(next, range.end()));
     }
 
+    /** Whether some of these keys are gone already, while others of the range are not. */
+    public boolean hasBegunIn(KeyInterval keys) {
+        return !isEmptied() && new KeyInterval(range.start(), rest.start()).overlaps(keys);
+    }
+
+    /** Whether a read of these keys would show a part of the deletion. */
+    public boolean isPartialIn(KeyInterval keys) {
+        return hasBegunIn(keys) && rest.overlaps(keys);
+    }
+
     /** Whether no key is left, so that only the count has yet to be logged. */
     public boolean isEmptied() {
         return !rest.contains(rest.start());

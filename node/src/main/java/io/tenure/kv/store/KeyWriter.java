@@ -62,6 +62,11 @@ final class KeyWriter implements KeyTable.Overwrite {
         isEntryOfLeader = isOfLeader;
     }
 
+    /** The revision of the entry that is being applied. */
+    long revision() {
+        return revision;
+    }
+
     /** Adds a {@link KeyValue} of a snapshot, with the numbers that it has. Its key must be new. */
     void load(long keyHash, byte[] keyValue) {
         escapes.sample(given.of(keyValue));

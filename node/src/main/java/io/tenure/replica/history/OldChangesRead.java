@@ -130,7 +130,7 @@ final class OldChangesRead {
         } else if (page.firstRevision() == 0) {
             finish();
         } else if (catalog.isReadable(page.firstRevision() - 1)) {
-            replay = new Pass<>(files, catalog.baseOf(page.firstRevision() - 1), page);
+            replay = new Pass<>(files, catalog.baseOf(page.firstRevision() - 1), page, false);
             cursor = replay.cursor;
         } else {
             // Later changes may have a snapshot before them.

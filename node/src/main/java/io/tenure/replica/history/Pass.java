@@ -26,24 +26,27 @@ final class Pass<T extends Pass.Target> extends SnapshotReader.Ignoring {
 
     final T target;
     final FileCursor cursor;
-    private final long base;
+    final long base;
+    private final boolean needsDeletion;
 
     private SnapshotReader snapshot;
     private SnapshotHeader header;
     private byte[] lastLoaded;
     private boolean isLoaded;
+    private boolean hasDeletion;
     private double loadedShare;
     private long replayedIndex;
 
     /**
      * Starts a replay from the snapshot at {@code base}. The log on disk must continue from there to the target's last
-     * revision, which must be committed.
+     * revision, which must be committed. With {@code needsDeletion}, the target also gets the snapshot's record of an
+     * unfinished deletion, which follows all keys.
      */
-    Pass(ReadableFiles files, long base, T target) {
+    Pass(ReadableFiles files, long base, T target, boolean needsDeletion) {
         this.target = target;
         this.cursor = new FileCursor(files);
         this.base = base;
-
+        this.needsDeletion = needsDeletion;
         this.isLoaded = base == 0;
         this.replayedIndex = base;
     }
@@ -58,6 +61,11 @@ final class Pass<T extends Pass.Target> extends SnapshotReader.Ignoring {
                 * (isLoaded
                         ? 1 + (replayedIndex - base) / (target.lastRevision() - base + 1.0)
                         : Math.min(1, loadedShare)));
+    }
+
+    /** Whether this replay has found that its snapshot has no record of a deletion. */
+    boolean hasRuledOutDeletion() {
+        return needsDeletion && isLoaded && !hasDeletion && !cursor.isBroken();
     }
 
     long baseClusterMillis() {
@@ -79,7 +87,11 @@ final class Pass<T extends Pass.Target> extends SnapshotReader.Ignoring {
             snapshot = file.snapshotReader();
             snapshot.skipPartsBefore(target.range().start());
         }
-        isLoaded = snapshot.step(this, FileCursor.STEP_BYTES) || hasPassedRange();
+        isLoaded = snapshot.step(this, FileCursor.STEP_BYTES);
+        if (!isLoaded && hasPassedRange()) {
+            snapshot.skipPartsBefore(Slice.DELETION_KEY.start());
+            isLoaded = !needsDeletion;
+        }
         loadedShare += (double) FileCursor.STEP_BYTES / snapshot.bytes();
         if (snapshot.last().index() != base) {
             throw new IOException(
@@ -111,6 +123,7 @@ final class Pass<T extends Pass.Target> extends SnapshotReader.Ignoring {
     @Override
     public void value(byte[] keyValue) {
         lastLoaded = keyValue;
+        hasDeletion |= KeyValue.isIn(keyValue, Slice.DELETION_KEY);
         target.load(keyValue);
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.replica.history;
 
+import io.tenure.kv.store.DeletionRecord;
 import io.tenure.kv.store.RangeAt;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.kv.store.Versions;
@@ -27,6 +28,7 @@ final class RecentPast {
     static Slice read(StateMachine store, PastScanRequest request) {
         Versions ring = store.versions();
         long revision = request.getRevision();
+        DeletionRecord deletion = store.deletionAt(revision);
         List<byte[]> records;
         try {
             records = recordsOf(store, request);
@@ -44,6 +46,7 @@ final class RecentPast {
         }
         Slice slice = new Slice(request, store.format(), Long.MAX_VALUE);
         records.forEach(slice::load);
+        slice.deletion = deletion;
         return slice;
     }
 

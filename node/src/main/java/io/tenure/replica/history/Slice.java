@@ -3,8 +3,10 @@ package io.tenure.replica.history;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.gateway.KeySpans;
+import io.tenure.kv.store.DeletionRecord;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.StorageFormat;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
@@ -30,7 +32,12 @@ final class Slice implements Pass.Target {
     /** The memory overhead of a key: its map node, and its array's header and padding. */
     private static final int KEY_OVERHEAD_BYTES = 64;
 
+    static final KeyInterval DELETION_KEY = KeyInterval.ofKey(HiddenKeys.DELETION.toByteArray());
+
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+    /** The large deletion that is unfinished in the replayed state, or null. */
+    DeletionRecord deletion;
 
     /** The keys that are kept. */
     private KeyInterval range;
@@ -67,6 +74,9 @@ final class Slice implements Pass.Target {
 
     @Override
     public void load(byte[] keyValue) {
+        if (KeyValue.isIn(keyValue, DELETION_KEY)) {
+            deletion = DeletionRecord.in(keyValue);
+        }
         if (KeyValue.isIn(keyValue, range)) {
             put(keyValue);
         }
@@ -75,6 +85,9 @@ final class Slice implements Pass.Target {
     @Override
     public void apply(long index, LineParser line) {
         for (boolean more = line.hasChange(); more; more = line.nextChange()) {
+            if (line.isChangeIn(DELETION_KEY) && line.change() != Operation.EXPIRE) {
+                deletion = line.change() == Operation.SET ? DeletionRecord.in(line.keyValue()) : null;
+            }
             if (line.isChangeIn(range)) {
                 byte[] changed = line.keyValue();
                 byte[] before = remove(changed);
@@ -107,6 +120,13 @@ final class Slice implements Pass.Target {
         byte[] removed = records.remove(keyValue);
         bytes -= removed == null ? 0 : HeapBytes.ofArray(removed.length) + KEY_OVERHEAD_BYTES;
         return removed;
+    }
+
+    /** Whether a large deletion has removed only some of the keys that the request asks for. */
+    boolean isPartlyDeleted(PastScanRequest request) {
+        return deletion != null
+                && format.isLatestAt(request.getRevision())
+                && deletion.isPartialIn(KeySpans.intervalOf(request.getSpan()));
     }
 
     /** Whether the request belongs to the same scan, and its page begins within this slice. */

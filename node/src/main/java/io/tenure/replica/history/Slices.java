@@ -42,6 +42,10 @@ final class Slices {
     private final ReadableFiles files;
     private final HistoryStage.Resources resources;
     private final List<Held> held = new ArrayList<>();
+
+    /** A snapshot without a record of a deletion. Further replays need not read it beyond their keys. */
+    private long baseWithoutDeletion;
+
     private boolean isLoanWanted;
     private long lentBytes;
 
@@ -71,7 +75,8 @@ final class Slices {
         if (!makeRoom(isLoanWanted ? COUNT_MAX - 1 : COUNT_MAX, now)) {
             return null;
         }
-        Pass<Slice> pass = new Pass<>(files, base, new Slice(request, format, resources.sliceBytesMax()));
+        Pass<Slice> pass = new Pass<>(
+                files, base, new Slice(request, format, resources.sliceBytesMax()), base != baseWithoutDeletion);
         held.add(new Held(pass, now));
         return pass;
     }
@@ -116,6 +121,9 @@ final class Slices {
             if (!each.pass.isComplete() && !each.pass.cursor.isBroken() && now - each.usedNanos < ABANDONED_NANOS) {
                 hasRead |= each.pass.step();
                 count(each, each.pass.target.bytes());
+                if (each.pass.hasRuledOutDeletion()) {
+                    baseWithoutDeletion = each.pass.base;
+                }
             }
         }
         releaseIf(each -> each.pass.cursor.isBroken() || now - each.usedNanos >= idleNanosMax(each.pass));

@@ -122,6 +122,7 @@ public final class KeyModel {
 
     private void addForEtcd(long index, ByteString key, KeyVersion after, long lease) {
         if (sixthIndex > 0 && key.equals(HiddenKeys.DELETION)) {
+            addDeletion(index, after.getValue());
             return;
         }
         if (sixthIndex > 0 && key.equals(HiddenKeys.COMPACTED)) {
@@ -133,6 +134,20 @@ public final class KeyModel {
         } else {
             etcd.delete(index, key);
         }
+    }
+
+    /** An unfinished deletion has four numbers, three lengths, and its first key, its next key and its end. */
+    private void addDeletion(long index, ByteString record) {
+        int startAt = 38;
+        if (record.size() < startAt) {
+            etcd.setPartlyDeleted(index, ByteString.EMPTY, ByteString.EMPTY);
+            return;
+        }
+        int nextAt = startAt + record.asReadOnlyByteBuffer().slice().getChar(32);
+        int endAt = nextAt + record.asReadOnlyByteBuffer().slice().getChar(34);
+        ByteString start = record.substring(startAt, nextAt);
+        ByteString next = record.substring(nextAt, endAt);
+        etcd.setPartlyDeleted(index, start, next.equals(record.substring(endAt)) ? start : next);
     }
 
     /** Returns the same history as etcd's clients see it. */

@@ -115,6 +115,10 @@ final class SimEtcdBulk {
         Message count = range(RANGE, RANGE_END)
                 .setCountOnly(true)
                 .setSerializable(random.nextBoolean())
+                .setRevision(
+                        random.nextInt(3) == 0
+                                ? Math.max(0, world.checker().etcd().known())
+                                : 0)
                 .build();
         clients.send(port, EtcdMethod.RANGE, count, reply -> {
             if (reply.response() instanceof RangeResponse found) {

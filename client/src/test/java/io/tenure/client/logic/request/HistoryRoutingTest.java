@@ -43,6 +43,15 @@ final class HistoryRoutingTest {
     }
 
     @Test
+    void noOtherNodeIsAskedForAStateInTheMiddleOfADeletion() {
+        ClientReply.Builder refusal = gap(10, 60);
+        refusal.getHistoryBuilder().getGapBuilder().setCause(HistoryGap.Cause.PARTLY_DELETED);
+        assertThat(historyOf(read(STATE, gap(20, 60), refusal)).getGap())
+                .isEqualTo(refusal.getHistory().getGap());
+        assertThat(asked).containsExactly(0, 1);
+    }
+
+    @Test
     void theErrorForARevisionThatNoNodeHasListsTheNearestAvailableRevisions() {
         HistoryGap gap =
                 historyOf(read(STATE, gap(10, 60), gap(20, 70), gap(10, 60))).getGap();

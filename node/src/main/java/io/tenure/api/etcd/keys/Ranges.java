@@ -71,7 +71,7 @@ public final class Ranges {
     private void read(RangeRequest request, long now, Exchange exchange) {
         if (request.getRevision() > 0) {
             EtcdException refusal =
-                    PastRevisions.in(new View(node.store(), now)).refusal(request.getRevision());
+                    PastRevisions.in(new View(node.store(), now)).refusal(request);
             if (refusal != null) {
                 throw refusal;
             }

@@ -154,7 +154,7 @@ final class TxnPath {
             }
         }
         return steps.stream()
-                .map(step -> past.refusal(step.op().getRequestRange().getRevision()))
+                .map(step -> past.refusal(step.op().getRequestRange()))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

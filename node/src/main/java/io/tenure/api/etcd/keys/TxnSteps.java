@@ -69,7 +69,7 @@ final class TxnSteps {
                     .build());
         } else if (op.hasRequestDeleteRange()) {
             addDelete(keysOf(op.getRequestDeleteRange()));
-        } else if (past.refusal(op.getRequestRange().getRevision()) != null) {
+        } else if (past.refusal(op.getRequestRange()) != null) {
             steps.add(KeyStep.newBuilder().setKind(StepKind.FAIL).build());
         }
     }

@@ -1,19 +1,38 @@
 package io.tenure.api.etcd.state;
 
 import io.tenure.api.etcd.call.EtcdException;
+import io.tenure.api.etcd.proto.RangeRequest;
+import io.tenure.kv.store.DeletionRecord;
+import java.util.function.LongFunction;
 
 /**
  * The revisions that a Range may name, as of one moment after a barrier.
  *
  * @param base the oldest revision in the ring
  */
-public record PastRevisions(long compacted, long base, long newest) {
+public record PastRevisions(long compacted, long base, long newest, LongFunction<DeletionRecord> deletionAt) {
     /** For a request that names none. */
-    public static final PastRevisions UNUSED = new PastRevisions(View.NEVER_COMPACTED, 0, 0);
+    public static final PastRevisions UNUSED = new PastRevisions(View.NEVER_COMPACTED, 0, 0, _ -> null);
 
     public static PastRevisions in(View present) {
         return new PastRevisions(
-                present.compactedRevision(), present.store().versions().base(), present.revision());
+                present.compactedRevision(),
+                present.store().versions().base(),
+                present.revision(),
+                present.store()::deletionAt);
+    }
+
+    /**
+     * Returns why a Range cannot be read, or null. It may see no key of a large deletion as gone before the last one
+     * is, because a Txn can combine several Ranges.
+     */
+    public EtcdException refusal(RangeRequest range) {
+        EtcdException refusal = refusal(range.getRevision());
+        DeletionRecord deletion =
+                refusal == null && range.getRevision() > 0 ? deletionAt.apply(range.getRevision()) : null;
+        return deletion != null && deletion.hasBegunIn(RequestedKeys.of(range.getKey(), range.getRangeEnd()))
+                ? EtcdException.compacted()
+                : refusal;
     }
 
     /** Returns why a revision cannot be read, or null. In a Txn, etcd checks even a negative one for compaction. */

@@ -41,6 +41,9 @@ public final class EtcdModel {
     private final TreeMap<Long, Long> compactions = new TreeMap<>(Map.of(0L, NEVER_COMPACTED));
     private final TreeMap<Long, Change> changes = new TreeMap<>();
 
+    /** From each revision on, the start and the end of the keys that an unfinished deletion has removed, or nothing. */
+    private final TreeMap<Long, List<ByteString>> partlyDeleted = new TreeMap<>(Map.of(0L, List.of()));
+
     /** Whether a request's {@code key} and {@code range_end} select a key. */
     public static boolean selects(ByteString start, ByteString end, ByteString key) {
         return end.isEmpty()
@@ -151,6 +154,21 @@ public final class EtcdModel {
         return leaseSeconds.keySet().stream()
                 .filter(id -> leaseSeconds(id, revision) > 0)
                 .toList();
+    }
+
+    /** Records how far a deletion in several parts has come. Equal bounds say that none is halfway. */
+    public void setPartlyDeleted(long revision, ByteString start, ByteString end) {
+        partlyDeleted.put(revision, start.equals(end) ? List.of() : List.of(start, end));
+    }
+
+    /** Whether a request's {@code key} and {@code range_end} meet what an unfinished deletion has removed. */
+    public boolean meetsPartlyDeleted(long revision, ByteString start, ByteString end) {
+        List<ByteString> gone = partlyDeleted.floorEntry(revision).getValue();
+        if (gone.isEmpty()) {
+            return false;
+        }
+        ByteString first = ORDER.compare(start, gone.get(0)) < 0 ? gone.get(0) : start;
+        return selects(start, end, first) && ORDER.compare(first, gone.get(1)) < 0;
     }
 
     public long compactedAt(long revision) {

@@ -107,7 +107,11 @@ public final class Evaluation {
     private Optional<EtcdReply> unreadable(RangeRequest range) {
         return errorIf(range.getRevision() > readable.newest(), EtcdReply.FUTURE)
                 .or(() -> errorIf(
-                        range.getRevision() != 0 && range.getRevision() < readable.oldest(), EtcdReply.COMPACTED));
+                        range.getRevision() != 0 && range.getRevision() < readable.oldest(), EtcdReply.COMPACTED))
+                .or(() -> errorIf(
+                        range.getRevision() > 0
+                                && model.meetsPartlyDeleted(range.getRevision(), range.getKey(), range.getRangeEnd()),
+                        EtcdReply.COMPACTED));
     }
 
     private static Optional<EtcdReply> errorIf(boolean fails, EtcdReply error) {
