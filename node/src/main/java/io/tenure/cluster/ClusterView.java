@@ -7,6 +7,7 @@ import io.tenure.raft.MemberView;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -20,9 +21,15 @@ public final class ClusterView {
     private final String clusterId;
     private final int nodeId;
     private final Supplier<MemberView> members;
+    private final LongSupplier foundingId;
     private volatile Addresses addresses = new Addresses(null, null);
 
     public ClusterView(String clusterId, int nodeId, Supplier<MemberView> members) {
+        this(clusterId, nodeId, members, () -> 0);
+    }
+
+    public ClusterView(String clusterId, int nodeId, Supplier<MemberView> members, LongSupplier foundingId) {
+        this.foundingId = foundingId;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.members = members;
@@ -43,6 +50,11 @@ public final class ClusterView {
 
     public String clusterId() {
         return clusterId;
+    }
+
+    /** Returns the random ID of the cluster's founding, or 0 if this node knows none. */
+    public long foundingId() {
+        return foundingId.getAsLong();
     }
 
     public int nodeId() {

@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -46,6 +47,7 @@ public final class KnownPeers {
     private final Supplier<List<KnownPeer>> noted;
     private final List<IntConsumer> shutOut = new ArrayList<>();
     private BooleanSupplier acceptsOtherDirectories = () -> false;
+    private LongSupplier foundingId = () -> 0;
 
     /** A counter of updates to the records. The map below has its value at each peer's last update. */
     private int revision;
@@ -88,6 +90,16 @@ public final class KnownPeers {
      */
     public void acceptOtherDirectoriesWhile(BooleanSupplier condition) {
         acceptsOtherDirectories = condition;
+    }
+
+    /** Sets the source of this node's founding ID. Call it before any port opens. */
+    public void belongTo(LongSupplier founding) {
+        foundingId = founding;
+    }
+
+    /** The founding ID that peers must have if they have one, or 0 if this node knows none. */
+    long foundingId() {
+        return foundingId.getAsLong();
     }
 
     public Quarantine quarantine() {

@@ -1,5 +1,6 @@
 package io.tenure.cluster;
 
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
@@ -9,6 +10,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Member;
 import io.tenure.raft.MemberView;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -129,7 +131,7 @@ public final class Membership {
         boolean isMember = reply != null
                 && reply.getClusterId().equals(self.clusterId())
                 && reply.getNodeId() == peer
-                && objectionToUid(peer, reply.getClusterUid()) == null
+                && objectionToCluster(peer, reply.getClusterUid(), reply.getFoundingId()) == null
                 && reply.getPeerRefusal() != PeerRefusal.SELF_QUARANTINED;
         if (!isMember) {
             known.processes().onNoResponse(peer);
@@ -182,6 +184,7 @@ public final class Membership {
     public Hello.Builder addTo(Hello.Builder hello) {
         Configuration current = view.current();
         hello.addAllMembers(current.founders()).setClusterUid(view.committed().clusterUid());
+        hello.setFoundingId(known.foundingId());
         if (!current.isFounding()) {
             hello.setConfigurationIndex(current.position().index())
                     .setConfigurationTerm(current.position().term());
@@ -194,11 +197,20 @@ public final class Membership {
     public HelloReply.Builder addTo(HelloReply.Builder reply) {
         return reply.addAllMembers(view.current().founders())
                 .setClusterUid(view.committed().clusterUid())
+                .setFoundingId(known.foundingId())
                 .setConfigurationIndex(view.current().position().index());
     }
 
-    /** Why a peer with this cluster UID belongs to another cluster, or null. */
-    public String objectionToUid(int peer, long uid) {
+    /** Why a peer with this cluster UID and founding ID belongs to another cluster, or null. */
+    public String objectionToCluster(int peer, long uid, long foundingId) {
+        if (ClusterIdentity.areDifferent(foundingId, known.foundingId())) {
+            return "node " + peer + " and node " + self.nodeId()
+                    + " belong to clusters that were founded separately under one clusterId (founding IDs "
+                    + HexFormat.of().toHexDigits(foundingId) + " and "
+                    + HexFormat.of().toHexDigits(known.foundingId())
+                    + "). Each has its own data. Check the addresses and the disks, and see"
+                    + " docs/backup.md#if-the-addresses-lead-to-two-clusters";
+        }
         long own = view.committed().clusterUid();
         return uid == own || uid == Configuration.NO_UID || own == Configuration.NO_UID
                 ? null
@@ -293,6 +305,9 @@ public final class Membership {
     public boolean provesRemoval(HelloReply refusal) {
         boolean isOwnCluster = refusal.getClusterUid() == view.committed().clusterUid()
                 || (view.committed().isFounding() && known.mayBe(refusal.getNodeId(), refusal.getIncarnation()));
-        return refusal.getRemoved() && refusal.getClusterId().equals(self.clusterId()) && isOwnCluster;
+        return refusal.getRemoved()
+                && refusal.getClusterId().equals(self.clusterId())
+                && isOwnCluster
+                && !ClusterIdentity.areDifferent(refusal.getFoundingId(), known.foundingId());
     }
 }

@@ -15,6 +15,9 @@ public interface PeerSender {
     /** Bans a peer that has lost acknowledged entries, until it rejoins. */
     void shutOut(int peer);
 
+    /** Closes the connection to the peer, so that both sides validate a new handshake. */
+    default void reconnect(int peer) {}
+
     /** Flushes the messages sent since the last call, once for each peer. */
     void flush();
 

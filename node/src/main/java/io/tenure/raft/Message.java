@@ -73,6 +73,7 @@ public sealed interface Message extends PeerMessage {
      *     be outdated
      * @param timeMillis cluster time
      * @param usesDiskReserve whether a follower with a full disk should store the entries in its reserve
+     * @param founding added after the message has left the core
      */
     record AppendEntry(
             long term,
@@ -84,8 +85,34 @@ public sealed interface Message extends PeerMessage {
             long seq,
             Echo echo,
             long timeMillis,
-            boolean usesDiskReserve)
+            boolean usesDiskReserve,
+            FoundingClaim founding)
             implements Message {
+        public AppendEntry(
+                long term,
+                EntryId prev,
+                List<Entry> entries,
+                long leaderCommit,
+                long leaseMillis,
+                long leaseEpoch,
+                long seq,
+                Echo echo,
+                long timeMillis,
+                boolean usesDiskReserve) {
+            this(
+                    term,
+                    prev,
+                    entries,
+                    leaderCommit,
+                    leaseMillis,
+                    leaseEpoch,
+                    seq,
+                    echo,
+                    timeMillis,
+                    usesDiskReserve,
+                    FoundingClaim.NONE);
+        }
+
         public AppendEntry(
                 long term,
                 EntryId prev,
@@ -120,6 +147,21 @@ public sealed interface Message extends PeerMessage {
                 long leaseEpoch,
                 long seq) {
             this(term, prev, entries, leaderCommit, leaseMillis, leaseEpoch, seq, null);
+        }
+
+        public AppendEntry with(FoundingClaim claim) {
+            return new AppendEntry(
+                    term,
+                    prev,
+                    entries,
+                    leaderCommit,
+                    leaseMillis,
+                    leaseEpoch,
+                    seq,
+                    echo,
+                    timeMillis,
+                    usesDiskReserve,
+                    claim);
         }
     }
 

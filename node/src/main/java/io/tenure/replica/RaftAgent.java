@@ -26,6 +26,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.FormatConversion;
+import io.tenure.replica.members.FoundingAgreement;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.placement.ConfirmingNodes;
 import io.tenure.replica.placement.HealthMonitor;
@@ -54,10 +55,14 @@ final class RaftAgent implements Stage {
 
     /**
      * The parts that serve administrative requests, publish the members, and choose which of them lead and confirm
-     * writes.
+     * writes, and the part that agrees on the founding ID.
      */
     record Members(
-            AdminRequests requests, MemberPublisher publisher, LeaderPlacement placement, ConfirmingNodes confirming) {}
+            AdminRequests requests,
+            MemberPublisher publisher,
+            LeaderPlacement placement,
+            ConfirmingNodes confirming,
+            FoundingAgreement founding) {}
 
     private static final int REQUESTS_PER_TURN = 4096;
     private static final int SLOW_DISK_BACKLOG_BYTES_MAX = 1 << 20;
@@ -146,6 +151,7 @@ final class RaftAgent implements Stage {
         leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published::setLeadership);
         appliedIndex = Math.max(0, store.appliedIndex());
         raft.step(clock.nanoTime(), applied());
+        members.founding().follow(raft);
         publishTiming();
         publishMembers();
         publishStatus();
@@ -214,7 +220,9 @@ final class RaftAgent implements Stage {
         }
         tickIfDue();
         placeLeader();
-        handOver(raft.finishTurn());
+        Output output = raft.finishTurn();
+        members.founding().follow(raft);
+        handOver(output);
         if (raft.hasResigned()) {
             resigned.complete(null);
         }
@@ -310,7 +318,12 @@ final class RaftAgent implements Stage {
     }
 
     private void receive(int from, PeerMessage message) {
-        if (message instanceof Message forCore) {
+        if (message instanceof Message.AppendEntry append && !members.founding().accepts(append.founding())) {
+            // The connection is older than one of the two foundings, or the sender's first entry has been replaced.
+            if (append.founding().isCommitted()) {
+                queues.sender().reconnect(from);
+            }
+        } else if (message instanceof Message forCore) {
             inputs.add(new Input.Receive(from, forCore));
         } else {
             sideMessages.add(new SideMessage(from, message));
@@ -354,6 +367,7 @@ final class RaftAgent implements Stage {
         leadership.onStep(now, input);
         placement.onStep(now, input, raft);
         sessions.afterStep();
+        members.founding().follow(raft);
         if (input instanceof Input.SnapshotWritten written) {
             snapshots.onWritten(written.last(), written.bytes());
         } else if (input instanceof Input.Persisted persisted) {
@@ -499,7 +513,7 @@ final class RaftAgent implements Stage {
         health.send();
         check.turn(now, queues.sender());
         for (Output.Send send : output.messages()) {
-            boolean sent = queues.sender().send(send.to(), withTime(send.message()));
+            boolean sent = queues.sender().send(send.to(), complete(send.message()));
             if (!sent && isRpc(send.message())) {
                 meter.onNotSent(send.to(), send.message());
                 listener.rpcFailed(send.to());
@@ -508,9 +522,13 @@ final class RaftAgent implements Stage {
         queues.sender().flush();
     }
 
-    /** Like the SDK, a follower sends its time, which reveals a pause of the leader's machine. */
-    private Message withTime(Message message) {
+    /**
+     * Adds what the core does not know. Like the SDK, a follower sends its time, which reveals a pause of the leader's
+     * machine.
+     */
+    private Message complete(Message message) {
         return switch (message) {
+            case Message.AppendEntry append -> append.with(members.founding().toSend(raft));
             case Message.AppendEntryReply reply -> reply.withSentMillis(pauses.timeMillis());
             case Message.ReadIndex read ->
                 new Message.ReadIndex(read.term(), read.number(), read.needsMajority(), pauses.timeMillis());

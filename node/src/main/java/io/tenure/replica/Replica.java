@@ -99,9 +99,9 @@ public final class Replica {
                 settings.nodeId(),
                 recovery.incarnation(),
                 recovery.bootCount(),
-                dependencies.random().nextLong(1, Long.MAX_VALUE),
+                storage.bootId,
                 recovery.hardState().rejoining());
-        cluster = new ClusterView(settings.clusterId(), settings.nodeId(), published::members);
+        cluster = new ClusterView(settings.clusterId(), settings.nodeId(), published::members, storage.founding::id);
         PeerInbox peers = new PeerInbox(List.of(), RaftQueues.PEER_MESSAGES_MAX, wakeups.raft);
         known = storage.newKnownPeers();
         PeerSender sender = dependencies.links().connect(identity, known, peers, this::offerOptional);
@@ -190,7 +190,8 @@ public final class Replica {
                         new MemberPublisher(
                                 settings.self().asVoterWithReadLease(), published, queues.sender(), wakeups.log),
                         new LeaderPlacement(settings, published.placement(), queues.sender()),
-                        new ConfirmingNodes(settings, dependencies.bounds().offersAtAnyDistance(), published)),
+                        new ConfirmingNodes(settings, dependencies.bounds().offersAtAnyDistance(), published),
+                        storage.founding),
                 new RaftAgent.Observers(storage.schedule, published, pauses, storage.dump),
                 clock,
                 queues);

@@ -12,6 +12,7 @@ import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeup;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FoundingFile;
 import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.repair.LostMetadata;
@@ -72,6 +73,7 @@ public final class ReplicaRepair {
                 repair.isRejoining());
         Quarantine quarantine = new Quarantine(Optional.empty(), () -> false, wakeup);
         KnownPeers known = new KnownPeers(List.of(), changed -> {}, quarantine);
+        known.belongTo(new FoundingFile(dependencies.disk(), settings.nodeFolder()).read()::id);
         PeerInbox inbox = new PeerInbox(members.others(), RaftQueues.PEER_MESSAGES_MAX, wakeup);
         PeerSender sender = dependencies.links().connect(identity, known, inbox, event -> {
             if (event instanceof Input.Removed) {

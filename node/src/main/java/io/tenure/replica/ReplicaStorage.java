@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import io.tenure.cluster.FoundingClaims;
 import io.tenure.cluster.KnownPeer;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Quarantine;
@@ -27,6 +28,7 @@ import io.tenure.replica.dump.DumpStatements;
 import io.tenure.replica.dump.DumpWriter;
 import io.tenure.replica.history.HistoryStage;
 import io.tenure.replica.history.Purge;
+import io.tenure.replica.members.FoundingAgreement;
 import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -82,6 +84,8 @@ final class ReplicaStorage {
     private final AtomicReference<List<KnownPeer>> storedPeers = new AtomicReference<>();
 
     final StoredMembers members;
+    final long bootId;
+    final FoundingAgreement founding;
     final StateMachine store;
     final SessionTable sessions;
     final HistoryFeed history;
@@ -144,6 +148,11 @@ final class ReplicaStorage {
         }
         RecoveredState recovery = journal.recovery();
         sessions.onTagsLost(Math.min(recovery.tagsLostUpTo(), recovery.log().lastIndex()));
+        bootId = dependencies.random().nextLong(1, Long.MAX_VALUE);
+        // The founding ID belongs to the log, so a directory that has been emptied may join any cluster.
+        FoundingClaims claims = files.founding().read();
+        founding = new FoundingAgreement(
+                recovery.log().lastIndex() == 0 ? FoundingClaims.NONE : claims, ~bootId, wakeups.log);
         seenPeers.set(recovery.peers());
         storedPeers.set(recovery.peers());
         queues = new LogQueues(
@@ -176,7 +185,9 @@ final class ReplicaStorage {
 
     /** Creates the table of the peers' known data directories, which the log stage persists. */
     KnownPeers newKnownPeers() {
-        return new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, quarantine);
+        KnownPeers known = new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, quarantine);
+        known.belongTo(founding::id);
+        return known;
     }
 
     /** A snapshot is postponed only while all of the extra log would still leave plenty of disk space. */
@@ -333,7 +344,9 @@ final class ReplicaStorage {
                         queues.repairs,
                         afterDisk(queues.repairs::answer),
                         published::members,
-                        files.configuration()),
+                        files.configuration(),
+                        founding::claims,
+                        files.founding()),
                 new LogAgent.Keys(queues.time, files.time()),
                 new DiskWatch(
                                 dependencies.disk(),

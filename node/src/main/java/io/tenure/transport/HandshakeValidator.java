@@ -77,7 +77,7 @@ public final class HandshakeValidator {
         if (reply.getFormatRead() < Format.LATEST || !reply.getDeletesInParts()) {
             return tooOld(target);
         }
-        String otherMembers = membership.objectionToUid(target, reply.getClusterUid());
+        String otherMembers = membership.objectionToCluster(target, reply.getClusterUid(), reply.getFoundingId());
         if (otherMembers == null) {
             otherMembers = membership.objectionToFounders(
                     target, reply.getMembersList(), reply.getConfigurationIndex() > 0, reply.getRejoining());
@@ -110,7 +110,7 @@ public final class HandshakeValidator {
         }
         String otherMembers = membership.objectionToOwnData(hello);
         if (otherMembers == null) {
-            otherMembers = membership.objectionToUid(from, hello.getClusterUid());
+            otherMembers = membership.objectionToCluster(from, hello.getClusterUid(), hello.getFoundingId());
         }
         if (otherMembers == null) {
             otherMembers = membership.objectionToFounders(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.tenure.cluster.FoundingClaims;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.PeerSender;
@@ -49,6 +50,7 @@ import io.tenure.replica.check.CheckFindings;
 import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.FormatConversion;
+import io.tenure.replica.members.FoundingAgreement;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.ConfirmingNodes;
@@ -426,7 +428,8 @@ final class RaftAgentTest {
                                 0)),
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
                 new LeaderPlacement(settings, new PlacementState(), queues.sender()),
-                new ConfirmingNodes(settings, false, published));
+                new ConfirmingNodes(settings, false, published),
+                new FoundingAgreement(FoundingClaims.NONE, 1, () -> {}));
         RaftAgent.Observers observers = new RaftAgent.Observers(
                 snapshots,
                 published,

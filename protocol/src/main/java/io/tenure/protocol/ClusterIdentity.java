@@ -81,6 +81,11 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
         return groups;
     }
 
+    /** Returns whether two random IDs are both known, and are not the same. */
+    public static boolean areDifferent(long id, long other) {
+        return id != other && id != 0 && other != 0;
+    }
+
     /** Returns whether the two identities agree in every part that is known in both. */
     public boolean matches(ClusterIdentity other) {
         return name.equals(other.name)

@@ -12,6 +12,7 @@ import io.tenure.security.User;
 import io.tenure.security.Users;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FoundingFile;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
@@ -187,6 +188,7 @@ public final class Restore {
                         .withFormat(format)
                         .withInstall(base)
                         .withInstalled());
+        new FoundingFile(disk, directory.path()).write(random.nextLong(1, Long.MAX_VALUE));
         return new Created(state.store().keyCount(), base.index(), namesOf(usersOf(state)));
     }
 

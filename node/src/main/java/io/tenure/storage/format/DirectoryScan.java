@@ -42,7 +42,8 @@ public final class DirectoryScan {
     /** Returns the paths of the {@link StateFiles} that are corrupt. */
     public List<String> corruptStateFiles() throws IOException {
         List<String> corrupt = new ArrayList<>();
-        for (String name : List.of(LogDirectory.MEMBERS, LogDirectory.CONFIGURATION, LogDirectory.TIME)) {
+        for (String name :
+                List.of(LogDirectory.MEMBERS, LogDirectory.CONFIGURATION, LogDirectory.TIME, FoundingFile.NAME)) {
             ChecksummedFile file = new ChecksummedFile(disk, directory.path(), name);
             if (file.isCorrupt()) {
                 corrupt.add(file.path());

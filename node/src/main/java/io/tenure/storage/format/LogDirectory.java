@@ -64,6 +64,7 @@ public final class LogDirectory {
             TIME + TEMPORARY,
             EtcdAddressFile.NAME + TEMPORARY,
             RefusalFile.NAME + TEMPORARY,
+            FoundingFile.NAME + TEMPORARY,
             REPAIR_LINES,
             REPAIR_RECORDS,
             SnapshotWriter.TEMPORARY,
@@ -318,8 +319,8 @@ public final class LogDirectory {
     public void beginRestore() throws IOException {
         createFile(path + RESTORE_UNFINISHED);
         disk.syncDirectory(path);
-        List<String> others =
-                List.of(SNAPSHOT, MEMBERS, CONFIGURATION, TIME, MetadataFiles.NAME, MetadataFiles.COPY_NAME);
+        List<String> others = List.of(
+                SNAPSHOT, MEMBERS, CONFIGURATION, TIME, FoundingFile.NAME, MetadataFiles.NAME, MetadataFiles.COPY_NAME);
         for (String name : disk.list(path)) {
             if (others.contains(name)) {
                 disk.delete(path + '/' + name);

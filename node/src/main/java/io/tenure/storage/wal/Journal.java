@@ -1,5 +1,6 @@
 package io.tenure.storage.wal;
 
+import io.tenure.cluster.FoundingClaims;
 import io.tenure.cluster.KnownPeer;
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.StorageFormat;
@@ -15,6 +16,7 @@ import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FoundingFile;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
@@ -209,7 +211,7 @@ public final class Journal implements AutoCloseable {
      * Rewrites the state files that the scrub found corrupt. If the disk is full, the next scrub reports them again.
      */
     void repairStateFiles(StateFiles stateFiles) {
-        writeUnlessFull("repair members.txt, configuration.txt or time.txt", () -> {
+        writeUnlessFull("repair members.txt, configuration.txt, time.txt or founding.txt", () -> {
             stateFiles.repair();
             return metadata;
         });
@@ -259,6 +261,16 @@ public final class Journal implements AutoCloseable {
         if (!file.has(members)) {
             writeUnlessFull("record the members", () -> {
                 file.write(members);
+                return metadata;
+            });
+        }
+    }
+
+    /** Records the founding ID, if it has changed and the disk has space. */
+    void recordFounding(FoundingFile file, FoundingClaims claims) {
+        if (!file.has(claims)) {
+            writeUnlessFull("record the founding ID", () -> {
+                file.write(claims);
                 return metadata;
             });
         }

@@ -1,5 +1,6 @@
 package io.tenure.storage.wal;
 
+import io.tenure.cluster.FoundingClaims;
 import io.tenure.cluster.KnownPeer;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.model.PendingClusterTime;
@@ -17,6 +18,7 @@ import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.storage.disk.DiskFullException;
 import io.tenure.storage.format.ConfigurationFile;
+import io.tenure.storage.format.FoundingFile;
 import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.TimeFile;
 import java.util.ArrayList;
@@ -145,7 +147,9 @@ public final class LogAgent implements Stage {
             PeerRepairs repairs,
             Consumer<PeerRepairs.Answer> answered,
             Supplier<MemberView> members,
-            ConfigurationFile configurationFile) {}
+            ConfigurationFile configurationFile,
+            Supplier<FoundingClaims> founding,
+            FoundingFile foundingFile) {}
 
     /** What the stage needs to persist the cluster time for TTLs. */
     public record Keys(PendingClusterTime time, TimeFile timeFile) {}
@@ -269,8 +273,10 @@ public final class LogAgent implements Stage {
             return 0;
         }
         int taken = waited ? group.size() : core.persists().drain(group::add, TURN_COUNT_MAX);
-        // Record the members first, so that their file is not older than the log unless the disk is full.
+        // Record the members and the founding first, so that their files are not older than the log unless the disk is
+        // full.
         journal.recordMembers(peers.configurationFile(), peers.members().get());
+        journal.recordFounding(peers.foundingFile(), peers.founding().get());
         TimeReading time = keys.time().wanted();
         // Only a cluster time that has moved back must be stored before the entries. A later time can wait.
         if (time.millis() < keys.timeFile().stored().millis()) {

@@ -7,6 +7,7 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FoundingFile;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
@@ -114,7 +115,10 @@ public final class Rejoin {
         disk.syncDirectory(directory);
         new MetadataFiles(disk, directory).write(newMetadata(random));
         for (String name : disk.list(directory)) {
-            if (LogDirectory.isOfLog(name) || name.startsWith("snapshot.") || name.equals(RefusalFile.NAME)) {
+            if (LogDirectory.isOfLog(name)
+                    || name.startsWith("snapshot.")
+                    || name.equals(RefusalFile.NAME)
+                    || name.equals(FoundingFile.NAME)) {
                 disk.rename(directory + '/' + name, old + '/' + name);
             }
         }

@@ -24,6 +24,7 @@ import io.tenure.raft.Configuration;
 import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.FoundingClaim;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.TimeReading;
@@ -247,6 +248,10 @@ public final class PeerCodec {
                 .setSeq(append.seq())
                 .setTimeMillis(append.timeMillis())
                 .setUsesDiskReserve(append.usesDiskReserve());
+        encoded.setFoundingId(append.founding().id());
+        if (!append.founding().isCommitted()) {
+            encoded.setFoundingTerm(append.founding().term());
+        }
         if (append.echo() != null) {
             encoded.setEchoStamp(append.echo().stamp())
                     .setEchoCommit(append.echo().commitIndex())
@@ -293,7 +298,18 @@ public final class PeerCodec {
                 append.getSeq(),
                 ReadIndexCodec.echoIn(append),
                 FieldChecks.timeMillis(what, append.getTimeMillis()),
-                append.getUsesDiskReserve());
+                append.getUsesDiskReserve(),
+                foundingIn(append));
+    }
+
+    private static FoundingClaim foundingIn(AppendEntry append) throws MalformedFrameException {
+        if (!append.hasFoundingTerm()) {
+            return new FoundingClaim(append.getFoundingId(), FoundingClaim.COMMITTED);
+        }
+        if (append.getFoundingTerm() < 0 || append.getFoundingTerm() > append.getTerm()) {
+            throw new MalformedFrameException("AppendEntry has a founding of term " + append.getFoundingTerm());
+        }
+        return new FoundingClaim(append.getFoundingId(), append.getFoundingTerm());
     }
 
     private AppendEntryReply encode(Message.AppendEntryReply reply) {

@@ -203,6 +203,15 @@ public final class PeerLinks implements PeerSender {
     }
 
     @Override
+    public void reconnect(int peer) {
+        PeerLink link = links.get(peer);
+        if (link != null) {
+            link.silence();
+            loop.execute(link::disconnect);
+        }
+    }
+
+    @Override
     public String refusal() {
         return links.values().stream()
                 .map(PeerLink::refusal)

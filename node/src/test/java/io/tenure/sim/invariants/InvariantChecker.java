@@ -109,7 +109,7 @@ public final class InvariantChecker {
         invariants.add(new KeptKeysAreQuiet(committed));
         costs = new RecoveryIsCheap(nodes);
         invariants.add(costs);
-        invariants.add(new FormatIsAgreed(count, committed, state));
+        invariants.addAll(List.of(new FormatIsAgreed(count, committed, state), new FoundingIsAgreed()));
     }
 
     public RecoveryIsCheap costs() {

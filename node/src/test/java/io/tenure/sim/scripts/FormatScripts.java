@@ -102,6 +102,10 @@ final class FormatScripts {
             world.transport().limitEntries((from, to) -> to == 2 ? 0 : Long.MAX_VALUE);
             boolean hasSuffix = node.durableMetadata().contains("entry");
             check(hasSuffix || node.activeText().length == 0, "the entry is stored before the metadata has its format");
+            check(
+                    node.activeText().length == 0
+                            || node.disk.durableNames(node.directory).contains("founding.txt"),
+                    "the entry is stored before the founding ID");
             hasSeenSuffixAlone |= hasSuffix && node.activeText().length == 0;
             if (node.activeText().length > 0) {
                 node.disk.inode(node.directory + "/logs.idx").cutShort(0); // The index is synced later than the text.

@@ -535,6 +535,15 @@ public enum Script {
     /** The power fails at each step of storing a birth entry. */
     POWER_FAILS_DURING_THE_BIRTH(FormatScripts::scenario, FormatScripts::powerFailsDuringTheBirth),
 
+    /** The founders lose power before any of them knows that the first entry is committed. */
+    POWER_FAILS_BEFORE_THE_FIRST_COMMIT(FormatScripts::scenario, FoundingScripts::powerFailsBeforeTheFirstCommit),
+
+    /** Two leaders draw a founding ID, and the entry of the second is committed. */
+    SECOND_FOUNDER_WINS(FormatScripts::scenario, FoundingScripts::secondFounderWins),
+
+    /** Two leaders draw a founding ID, and the entry of the first is committed after all. */
+    FIRST_FOUNDER_WINS(FormatScripts::scenario, FoundingScripts::firstFounderWins),
+
     /** A leader that has rebuilt its index file fills a node that has lost its data. */
     LEADER_HAS_LOST_ITS_INDEX(FormatScripts::scenario, FormatScripts::leaderHasLostItsIndex),
 

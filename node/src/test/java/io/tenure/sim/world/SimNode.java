@@ -14,6 +14,7 @@ import io.tenure.sim.invariants.Rosters;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -91,6 +92,7 @@ public final class SimNode {
     public Supplier<Lease> readLease;
 
     public StateMachine store;
+    public LongSupplier foundingId;
     /** The process's latest clock reading. */
     public long clockReadNanos;
     /** Whether the process was paused inside the turn that it is in, so that it acts on an old reading of its clock. */

@@ -98,7 +98,8 @@ public final class SimPeerTransport {
                 append.seq(),
                 echo,
                 append.timeMillis(),
-                append.usesDiskReserve());
+                append.usesDiskReserve(),
+                append.founding());
     }
 
     /** Takes a frame from node to node. */

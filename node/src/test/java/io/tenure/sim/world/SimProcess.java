@@ -198,6 +198,7 @@ public final class SimProcess {
         node.lease = replica.published()::lease;
         node.readLease = replica.published()::readLease;
         node.store = replica.store();
+        node.foundingId = replica.cluster()::foundingId;
         node.members = replica.published()::members;
         for (int i = 0; i < world.scenario().crowd; i++) {
             gateway().connect(GatewayFixture.CALLER, _ -> {});

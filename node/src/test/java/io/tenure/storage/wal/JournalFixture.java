@@ -1,5 +1,6 @@
 package io.tenure.storage.wal;
 
+import io.tenure.cluster.FoundingClaims;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
@@ -10,6 +11,7 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FoundingFile;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -120,6 +122,8 @@ public final class JournalFixture {
                 new PeerRepairs(() -> {}, () -> {}),
                 answer -> {},
                 () -> MemberView.of(Configuration.ofVoters(List.of(0))),
-                ConfigurationFile.read(disk, DIRECTORY));
+                ConfigurationFile.read(disk, DIRECTORY),
+                () -> FoundingClaims.NONE,
+                new FoundingFile(disk, DIRECTORY));
     }
 }
