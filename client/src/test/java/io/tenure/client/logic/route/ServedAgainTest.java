@@ -121,6 +121,50 @@ class ServedAgainTest {
                 .hasSizeBetween(2, 8);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {200, 1000})
+    void aCrowdDoesNotTakeAPartitionForARestartOfAllNodes(int attemptTimeoutMillis) {
+        network.crowd = 2000;
+        network.attemptTimeoutMillis = attemptTimeoutMillis;
+        network.connectToAll();
+        network.settle();
+        List.of(0, 1).forEach(node -> network.routes.remove(address(node)));
+        List.of(0, 1, 2).forEach(network::kill);
+        network.await(network.read());
+        network.await(network.read());
+
+        List.of(0, 1).forEach(node -> network.routes.put(address(node), () -> node));
+        network.dead.retainAll(List.of(2));
+        network.hung.addAll(List.of(0, 1));
+        network.await(network.read());
+        network.hung.clear();
+        network.assertServedWithin(6_000, network.read());
+    }
+
+    @Test
+    void aCrowdRepeatsAHandshakeThatWasLostBeforeItWasLastServed() {
+        network.crowd = 2000;
+        network.connectToAll();
+        network.settle();
+        List.of(0, 1, 2).forEach(network::kill);
+        network.await(network.read());
+
+        network.dead.remove(0);
+        network.hung.add(0);
+        long read = network.logic.get(network.now, utf8("k"), false, ReadMode.LEASE, 0, Long.MAX_VALUE);
+        for (int seconds = 0; seconds < 60 && network.links.isEmpty(); seconds++) {
+            network.pass(1_000);
+        }
+        network.dead.remove(1);
+        network.elect(1);
+        network.assertServedWithin(20_000, read);
+
+        network.hung.clear();
+        network.kill(1);
+        network.elect(0);
+        network.assertServedWithin(9_000, network.read());
+    }
+
     @Test
     void aClientThatOnlyReadsFromFollowersForgetsARestartOfAllNodes() {
         network.crowd = 2000;
