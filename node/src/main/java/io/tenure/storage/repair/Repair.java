@@ -263,7 +263,7 @@ public final class Repair implements AutoCloseable {
                 replacement = !isOther && agreement == LogAgreement.AGREES ? evidence.trust(log.at(index)) : null;
             }
             if (replacement != null) {
-                if (!replacement.proven()) {
+                if (!replacement.proven() && index > scan.committed()) {
                     forgetTime();
                 }
                 recordFormat(Format.after(scan.metadata.storageFormat(), index, replacement.entry()));

@@ -26,6 +26,7 @@ import io.tenure.storage.wal.JournalLimits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -189,11 +190,21 @@ final class RepairTest {
         repair(proven, COMMITTED);
         assertThat(new TimeFile(proven, DIRECTORY).read(TimeReading.ZERO)).isEqualTo(time);
 
-        CrashDisk trusted = copy();
-        trusted.setContent(segment, new byte[0]);
-        trusted.setContent(segment.replace(".txt", ".idx"), new byte[0]);
-        repair(trusted, COMMITTED);
-        assertThat(new TimeFile(trusted, DIRECTORY).read(TimeReading.ZERO)).isEqualTo(TimeReading.ZERO);
+        assertThat(timeAfterLosing(segment)).as("committed entries").isEqualTo(time);
+        String uncommitted = files(disk).stream()
+                .filter(file -> file.matches(".*logs-.*txt"))
+                .max(Comparator.comparingLong(file -> Long.parseLong(file.replaceAll(".*logs-|[.]txt", ""))))
+                .orElseThrow();
+        assertThat(timeAfterLosing(uncommitted)).isEqualTo(TimeReading.ZERO);
+    }
+
+    /** Empties a segment and its index, so that no checksum can confirm the replacements. */
+    private TimeReading timeAfterLosing(String segment) {
+        CrashDisk left = copy();
+        left.setContent(segment, new byte[0]);
+        left.setContent(segment.replace(".txt", ".idx"), new byte[0]);
+        repair(left, LAST);
+        return new TimeFile(left, DIRECTORY).read(TimeReading.ZERO);
     }
 
     /** A request that changed nothing is logged as a NO-OP, so that a delayed copy of it cannot take effect. */
