@@ -58,8 +58,11 @@ final class TimingChoice {
         }
     }
 
-    /** Chooses by this node's own distances. Call it only while this node leads, or knows no leader. */
-    void choose() {
+    /**
+     * Chooses by this node's own distances. Call it only while this node leads, or knows no leader. It returns to
+     * {@code lan} only if {@code mayShorten}.
+     */
+    void choose(boolean mayShorten) {
         Configuration configuration = members.newest();
         if (!isAutomatic() || !configuration.isVoter(parameters.nodeId())) {
             return;
@@ -70,7 +73,7 @@ final class TimingChoice {
                 farthestForSure != Raft.NO_LEADER || configuration.voters().size() == 1;
         if (distanceNanos(farthestForSure) >= DISTANT_NANOS) {
             use(Timing.GEO.leaseMillis(), Cause.DISTANT_VOTER, farthestForSure, distanceNanos(farthestForSure));
-        } else if (hasMeasured && distanceNanos(farthest) < NEAR_NANOS) {
+        } else if (mayShorten && hasMeasured && distanceNanos(farthest) < NEAR_NANOS) {
             use(Timing.LAN.leaseMillis(), Cause.NEAR_VOTERS, farthest, distanceNanos(farthest));
         } else {
             use(profileLeaseMillis(inForce.timing().leaseMillis()), Cause.LAST_LEASE, Raft.NO_LEADER, 0);

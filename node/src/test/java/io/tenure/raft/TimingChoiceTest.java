@@ -153,6 +153,20 @@ final class TimingChoiceTest {
     }
 
     @Test
+    void aLeaderReturnsToLanOnlyWhileItHasALease() {
+        TestNode node = TestNode.of(0, Tuning.of(3).auto());
+        node.turn(new Input.Measured(Map.of(1, NEAR, 2, DISTANT)));
+        Peers.elect(node, 1);
+
+        node.turn(new Input.Measured(Map.of(1, NEAR, 2, NEAR)));
+        node.advanceMillis(500);
+        assertThat(node.raft().hasGeoTiming()).isTrue();
+        beat(node);
+        beat(node);
+        assertThat(node.raft().timing()).isEqualTo(Timing.LAN);
+    }
+
+    @Test
     void aMajorityLostUnderLanDoesNotProlongALeadershipUnderGeo() {
         TestNode node = leader();
         beat(node);
