@@ -363,11 +363,12 @@ refuse_second_founding() {
 }
 
 found_cluster() {
-  local code=0
+  local code=0 single=""
+  [ "${#ids[@]}" -gt 1 ] || single=--single-member
   on_host 0 test -f "$(founding_mark)" || code=$?
   [ "$code" -ne 1 ] || return 0
   [ "$code" -eq 0 ] || fail "$(host 0) is unreachable; run deploy again"
-  run_kv init --timeout "${wait_seconds}s" || fail "the cluster is not founded yet; correct the cause, and run deploy again"
+  run_kv init ${single:+"$single"} --timeout "${wait_seconds}s" || fail "the cluster is not founded yet; correct the cause, and run deploy again"
   on_host 0 rm -f "$(founding_mark)"
 }
 

@@ -8,7 +8,8 @@ if [ -n "${FOUNDED:-}" ]; then
   echo "this release has founded its cluster before"
   exit 0
 fi
-until kv init --timeout 30s; do sleep 2; done
+# The first pod founds the cluster alone, and the others join it.
+until kv init --single-member --timeout 30s; do sleep 2; done
 
 host="$KUBERNETES_SERVICE_HOST"
 if [[ $host == *:* ]]; then host="[$host]"; fi

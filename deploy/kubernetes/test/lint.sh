@@ -88,6 +88,7 @@ done
 # A hook would wait for the pods, which wait for kv init.
 render --show-only templates/init-job.yaml > "$work/rendered"
 ! grep -q helm.sh/hook "$work/rendered" || fail "kv init runs in a hook"
+grep -q 'kv init --single-member' "$work/rendered" || fail "kv init may not found the cluster on the first pod"
 [[ "$(render --is-upgrade)" != *"kv init"* ]] || fail "an upgrade runs kv init"
 [[ "$(render --set clusterId=new,restore.claim=b,restore.file=f)" != *"kv init"* ]] || fail "a restore runs kv init"
 

@@ -1,6 +1,6 @@
 package io.tenure.client;
 
-import io.tenure.protocol.proto.ClientReply;
+import io.tenure.client.logic.value.Result;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,16 +13,19 @@ public final class Page {
     private final List<KeyEntry> entries;
     private final long count;
     private final long index;
+    private final long foundingId;
 
-    Page(Scan scan, ClientReply reply) {
+    Page(Scan scan, Result.RangeRead read) {
         this(
                 scan,
-                reply.getScan().getKeysList().stream().map(KeyEntry::new).toList(),
-                reply.getScan().getCount(),
-                reply.getIndex());
+                read.reply().getScan().getKeysList().stream().map(KeyEntry::new).toList(),
+                read.reply().getScan().getCount(),
+                read.reply().getIndex(),
+                read.foundingId());
     }
 
-    Page(Scan scan, List<KeyEntry> entries, long count, long index) {
+    Page(Scan scan, List<KeyEntry> entries, long count, long index, long foundingId) {
+        this.foundingId = foundingId;
         this.scan = scan;
         this.entries = entries;
         this.count = count;
@@ -46,7 +49,7 @@ public final class Page {
 
     /** Returns the position from which a watch delivers every change after the state of this page. */
     public WatchPosition position() {
-        return new WatchPosition(index);
+        return new WatchPosition(index, foundingId);
     }
 
     /** Returns the scan for the next page, or empty if this is the last page. */

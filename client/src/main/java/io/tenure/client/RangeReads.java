@@ -60,15 +60,15 @@ record RangeReads(TenureClient client) {
         @Override
         public Page apply(Page last) {
             return last.next()
-                    .map(scan -> read(scan, last.count() - last.entries().size()))
+                    .map(scan -> read(scan, last.count() - last.entries().size(), last.position().foundingId))
                     .orElse(null);
         }
 
-        private Page read(Scan scan, long count) {
+        private Page read(Scan scan, long count, long foundingId) {
             if (past == null) {
                 Page present = client.scan(scan);
                 if (isUnchangedAt(present.index(), scan.span())) {
-                    return new Page(scan, present.entries(), count, revision);
+                    return new Page(scan, present.entries(), count, revision, foundingId);
                 }
                 past = client.at(revision);
             }
@@ -78,7 +78,7 @@ record RangeReads(TenureClient client) {
                     .findFirst()
                     .orElseThrow(() -> new NotDoneException(
                             "not done: the history lacks " + count + " keys that revision " + revision + " had"));
-            return new Page(scan, entries, count, revision);
+            return new Page(scan, entries, count, revision, foundingId);
         }
 
         private boolean isUnchangedAt(long index, KeySpan unread) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.cli.cluster.Diagnosis;
 import io.tenure.client.ClusterStatus;
+import io.tenure.protocol.FixedReasons;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,25 @@ final class DiagnosisTest {
         assertThat(Diagnosis.ofVotersWithoutVote(status(2, 9, 1)))
                 .hasSize(2)
                 .contains("warning: node 0 at a:1 cannot vote (trouble)");
+    }
+
+    @Test
+    void recoveryIsNotSuggestedWhileAMajorityIsRunning() {
+        assertThat(Diagnosis.ofMissingLeader(status(-1, 9, 1)).orElseThrow())
+                .contains("no majority")
+                .doesNotContain("tenure recover");
+        assertThat(Diagnosis.ofMissingLeader(withNode1(FixedReasons.neverJoined("test")))
+                        .orElseThrow())
+                .contains("node 1 at b:1 runs without data")
+                .doesNotContain("tenure recover");
+        assertThat(Diagnosis.ofMissingLeader(withNode1("connection refused")).orElseThrow())
+                .contains("tenure recover");
+    }
+
+    private static ClusterStatus withNode1(String error) {
+        List<ClusterStatus.Node> nodes = new ArrayList<>(status(-1, 9, 0).nodes());
+        nodes.set(1, new ClusterStatus.Node(OptionalInt.of(1), "b:1", Optional.empty(), error));
+        return new ClusterStatus("test", OptionalInt.empty(), nodes, Optional.empty(), List.of(0, 1, 2), Map.of());
     }
 
     private static ClusterStatus status(int leader, long lastIndex, long refused) {

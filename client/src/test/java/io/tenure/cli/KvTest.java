@@ -89,6 +89,14 @@ class KvTest {
     }
 
     @Test
+    void aPrintedRequestIdNamesTheFoundingOfItsCluster() {
+        cluster.foundingId = 4711;
+        cluster.script = (node, request) -> request.hasSet() ? FakeCluster.SILENCE : null;
+        assertThat(kv("set", "a", "1", "--timeout", "2s")).isEqualTo(3);
+        assertThat(err.toString()).containsPattern("--ask \\d+\\.\\d+\\.1\\.4711");
+    }
+
+    @Test
     void theLongestRequestIdThatIsPrintedIsAccepted() {
         String advice = AskOption.advice(new RequestId((1L << 62) - 1, 4, 3, "a", "1"));
         cluster.script = (node, request) -> request.hasSet() ? FakeCluster.SILENCE : null;

@@ -110,6 +110,9 @@ public final class FakeCluster implements AutoCloseable {
     /** The boot ID of node 0 in the handshake. Those of the other nodes are its multiples. */
     public volatile long bootId;
 
+    /** The founding ID that handshakes state, or 0. */
+    public volatile long foundingId;
+
     /** The number of requests received. */
     public final AtomicInteger requests = new AtomicInteger();
 
@@ -248,6 +251,7 @@ public final class FakeCluster implements AutoCloseable {
                 .setClusterId("fake")
                 .setNodeId(node)
                 .setBootId(bootId * (node + 1))
+                .setFoundingId(foundingId)
                 .setKeyBytesMax(4096)
                 .setWrittenKeyBytesMax(writtenKeyBytesMax)
                 .setValueBytesMax(1 << 20)

@@ -7,6 +7,7 @@ import io.tenure.raft.MemberView;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,13 +23,20 @@ public final class ClusterView {
     private final int nodeId;
     private final Supplier<MemberView> members;
     private final LongSupplier foundingId;
+    private final BooleanSupplier hasOldPeer;
     private volatile Addresses addresses = new Addresses(null, null);
 
     public ClusterView(String clusterId, int nodeId, Supplier<MemberView> members) {
-        this(clusterId, nodeId, members, () -> 0);
+        this(clusterId, nodeId, members, () -> 0, () -> false);
     }
 
-    public ClusterView(String clusterId, int nodeId, Supplier<MemberView> members, LongSupplier foundingId) {
+    public ClusterView(
+            String clusterId,
+            int nodeId,
+            Supplier<MemberView> members,
+            LongSupplier foundingId,
+            BooleanSupplier hasOldPeer) {
+        this.hasOldPeer = hasOldPeer;
         this.foundingId = foundingId;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
@@ -55,6 +63,11 @@ public final class ClusterView {
     /** Returns the random ID of the cluster's founding, or 0 if this node knows none. */
     public long foundingId() {
         return foundingId.getAsLong();
+    }
+
+    /** Returns the ID to put into HTTP sessions and positions, or 0 if a member of version 0.11.0 would refuse them. */
+    public long foundingIdToIssue() {
+        return hasOldPeer.getAsBoolean() ? 0 : foundingId();
     }
 
     public int nodeId() {

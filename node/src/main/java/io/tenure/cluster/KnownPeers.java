@@ -116,6 +116,11 @@ public final class KnownPeers {
         return stated.getOrDefault(peer, Hello.getDefaultInstance());
     }
 
+    /** Whether a member has last connected with a version that knows no founding IDs. Any thread. */
+    public boolean hasPeerWithoutFoundingIds() {
+        return stated.values().stream().anyMatch(hello -> !hello.hasFoundingId());
+    }
+
     void onAdmitted(Hello hello) {
         stated.put(hello.getNodeId(), hello);
     }

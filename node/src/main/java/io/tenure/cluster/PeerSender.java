@@ -3,7 +3,7 @@ package io.tenure.cluster;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.PeerMessage;
 
-/** Sends messages to peers. Confined to the Raft agent's thread, except for {@link #refusal}. */
+/** Sends messages to peers. Confined to the Raft agent's thread, except where noted. */
 public interface PeerSender {
     /**
      * Hands over a message; never waits. The message may be lost, as Raft allows.
@@ -30,6 +30,11 @@ public interface PeerSender {
     /** Returns why a peer refuses this node, for the operator, or the empty string. Any thread may call it. */
     default String refusal() {
         return "";
+    }
+
+    /** Returns how many peers have responded to the last handshake without a connection resulting. Any thread. */
+    default long refusedLinks() {
+        return 0;
     }
 
     /** Returns a running total of the bytes sent to the peer and received from it. */

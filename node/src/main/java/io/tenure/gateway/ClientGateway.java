@@ -388,6 +388,11 @@ public final class ClientGateway implements Stage {
         return statusRequests.clusterIdentity();
     }
 
+    /** Returns only that part of the identity, without allocating. */
+    public long foundingId() {
+        return statusRequests.foundingId();
+    }
+
     /** Returns the time that this node puts on the requests that it forwards. */
     public long timeMillis() {
         return replica.pauses().timeMillis();

@@ -71,10 +71,15 @@ final class StatusRequests {
         return reply;
     }
 
+    long foundingId() {
+        return cluster.foundingId();
+    }
+
     ClusterIdentity clusterIdentity() {
         return new ClusterIdentity(
                 cluster.clusterId(),
                 replica.store().restoredAt(),
-                cluster.members().committed().clusterUid());
+                cluster.members().committed().clusterUid(),
+                cluster.foundingId());
     }
 }

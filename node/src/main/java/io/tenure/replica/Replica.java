@@ -101,9 +101,14 @@ public final class Replica {
                 recovery.bootCount(),
                 storage.bootId,
                 recovery.hardState().rejoining());
-        cluster = new ClusterView(settings.clusterId(), settings.nodeId(), published::members, storage.founding::id);
-        PeerInbox peers = new PeerInbox(List.of(), RaftQueues.PEER_MESSAGES_MAX, wakeups.raft);
         known = storage.newKnownPeers();
+        cluster = new ClusterView(
+                settings.clusterId(),
+                settings.nodeId(),
+                published::members,
+                storage.founding::id,
+                known::hasPeerWithoutFoundingIds);
+        PeerInbox peers = new PeerInbox(List.of(), RaftQueues.PEER_MESSAGES_MAX, wakeups.raft);
         PeerSender sender = dependencies.links().connect(identity, known, peers, this::offerOptional);
         ClientQueues clients = new ClientQueues(
                 new ClientRing(settings.limits().clientRingBytes(), requestBytesMax(settings.limits())),
@@ -232,7 +237,7 @@ public final class Replica {
                         pauses,
                         settings.clockDriftMax(),
                         () -> troubleWithPeers(sender),
-                        metrics(settings, dependencies),
+                        metrics(settings, dependencies, sender),
                         known::records,
                         id -> id == identity.nodeId() ? identity.incarnation() : known.incarnationOf(id)),
                 new GatewayLimits(
@@ -258,12 +263,13 @@ public final class Replica {
     }
 
     /** The values that {@code kv status -o json} reports in addition to those of the core. */
-    private SortedMap<String, LongSupplier> metrics(Settings settings, Dependencies dependencies) {
+    private SortedMap<String, LongSupplier> metrics(Settings settings, Dependencies dependencies, PeerSender sender) {
         SortedMap<String, LongSupplier> metrics =
                 new TreeMap<>(dependencies.tls().statusNumbers());
         StateMachine store = store();
         metrics.putAll(checkFindings.statusNumbers());
         metrics.putAll(history().statusNumbers());
+        metrics.put(NamedNumbers.AWAITS_INIT, () -> raftMeter().awaitsInit() ? 1 : 0);
         metrics.put(NamedNumbers.DATA_BYTES, store::dataBytes);
         metrics.put(NamedNumbers.DATA_BYTES_MAX, store::dataBytesMax);
         metrics.put(NamedNumbers.DUMP_ERRORS, storage.dump::errors);
@@ -280,6 +286,7 @@ public final class Replica {
         metrics.put(NamedNumbers.QUORUM_READS, () -> published.quorumReads() ? 1 : 0);
         metrics.put(NamedNumbers.READ_LEASE, () -> published.members().current().isHolder(identity.nodeId()) ? 1 : 0);
         metrics.put(NamedNumbers.REFUSED, () -> known.quarantine().cause().isPresent() ? 1 : 0);
+        metrics.put(NamedNumbers.REFUSED_LINKS, sender::refusedLinks);
         metrics.put(NamedNumbers.REJOINING, () -> raftMeter().isRejoining() ? 1 : 0);
         metrics.put(NamedNumbers.SCRUB_PASSES, storage.scrub::passes);
         long version = TenureVersion.toNumber(TenureVersion.current());

@@ -126,7 +126,8 @@ final class Listeners {
                 + " as a member of a larger cluster, but " + settings.nodeFolder()
                 + " has none of that cluster's data. This node has stopped,"
                 + " because it must not serve as a separate cluster. To recover: mount the right disk. If the data is lost, move that directory"
-                + " away and replace the member, as docs/members.md#replace-a-machine describes")));
+                + " away and replace the member, as docs/members.md#replace-a-machine describes. Keep that directory if"
+                + " this node has accepted writes since it started empty, because no other node has them")));
         PeerLinkLimits limits = PeerLinkLimits.of(settings.limits().peerQueueBytesMax());
         if (settings.links().compress() && compressor == null) {
             compressor = ProcessResources.prestarted(1, "tenure-compress");

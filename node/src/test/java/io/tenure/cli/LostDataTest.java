@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All nodes start with empty disks, and form a cluster that has the old one's name and addresses. */
+/**
+ * All nodes start with empty disks, and form a cluster that has the name and addresses of an old one without a founding
+ * ID.
+ */
 @Tag("full")
 @Timeout(120)
 final class LostDataTest {
@@ -221,6 +224,7 @@ final class LostDataTest {
 
     private void start(int nodes) throws IOException {
         cluster = new ClusterWithPorts(directory.resolve("data"), nodes, "profile: lan");
+        cluster.removeFoundingId();
         client = cluster.client();
         enableRevisions();
     }

@@ -36,6 +36,7 @@ import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Event;
+import io.tenure.raft.FoundingClaim;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
@@ -98,6 +99,7 @@ final class RaftAgentTest {
     private final Inbox<ApplyBatch> applier = new Inbox<>(16, () -> {});
     private final Inbox<Response> replies = new Inbox<>(RaftQueues.RESPONSES_MAX, () -> {});
     private final List<PeerMessage> sent = new ArrayList<>();
+    private final List<Integer> reconnected = new ArrayList<>();
     private final AtomicLong clock = new AtomicLong();
     private final StateMachine store = new StateMachine();
     private final RaftAgent agent = agent();
@@ -118,6 +120,25 @@ final class RaftAgentTest {
         assertThat(persistedSeq).hasPositiveValue();
         agent.doWork();
         assertThat(commitIndexOfferedForRepair()).isEqualTo(2);
+    }
+
+    @Test
+    void entriesOfAnotherFoundingAreDroppedWithTheirConnection() {
+        Message.AppendEntry first = new Message.AppendEntry(1, EntryId.NONE, List.of(LineEncoder.noOp(1)), 1, 0, 0, 1);
+        Message.AppendEntry second =
+                new Message.AppendEntry(2, new EntryId(1, 1), List.of(LineEncoder.noOp(2)), 1, 0, 0, 1);
+        peers.offer(1, first.with(new FoundingClaim(7, FoundingClaim.COMMITTED)));
+        agent.doWork();
+        peers.offer(2, second.with(new FoundingClaim(8, FoundingClaim.COMMITTED)));
+        agent.doWork();
+        assertThat(agent.raft().log().lastIndex()).isOne();
+        assertThat(reconnected).containsExactly(2);
+
+        peers.offer(2, second);
+        agent.doWork();
+        assertThat(agent.raft().log().lastIndex())
+                .as("a missing ID matches any")
+                .isEqualTo(2);
     }
 
     @Test
@@ -462,6 +483,11 @@ final class RaftAgentTest {
 
         @Override
         public void shutOut(int peer) {}
+
+        @Override
+        public void reconnect(int peer) {
+            reconnected.add(peer);
+        }
 
         @Override
         public void flush() {}

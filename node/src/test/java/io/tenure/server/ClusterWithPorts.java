@@ -272,6 +272,20 @@ public class ClusterWithPorts implements AutoCloseable {
         running.clear();
     }
 
+    /** Restarts the nodes as a cluster that version 0.11.0 has founded, and replaces {@link #client}. */
+    public synchronized void removeFoundingId() throws IOException {
+        leader();
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+        stopAll();
+        for (int id = 0; id < nodes; id++) {
+            Files.deleteIfExists(directory(id).resolve("founding.txt"));
+        }
+        startAll();
+    }
+
     /** The data directory of a node. */
     public Path directory(int id) {
         return dataDir.resolve("logs_node_" + id);

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients outlive a cluster that starts again empty, with its old name and addresses. */
+/**
+ * Clients outlive a cluster that starts again empty, with its old name and addresses. Like a cluster that version
+ * 0.11.0 has founded, it had no founding ID.
+ */
 @Tag("full")
 final class RecreatedClusterTest {
     /** Nothing expires or is renewed on schedule during a test. */
@@ -47,6 +50,7 @@ final class RecreatedClusterTest {
 
     private void start(int nodes) throws IOException {
         cluster = new ClusterWithPorts(directory, nodes, "");
+        cluster.removeFoundingId();
         old = cluster.client();
     }
 
@@ -61,6 +65,12 @@ final class RecreatedClusterTest {
         for (int node : nodes) {
             Files.move(cluster.directory(node), directory.resolve("lost-" + UUID.randomUUID()));
         }
+        cluster.startAll();
+        // The old cluster was restarted once too, and the new one must repeat its terms and revisions.
+        for (int node : nodes) {
+            Await.until("the first entry", () -> !cluster.log(node).isEmpty());
+        }
+        cluster.stopAll();
         cluster.startAll();
     }
 
@@ -91,6 +101,7 @@ final class RecreatedClusterTest {
     void twoClientsOfOneUserDoNotShareASession() throws IOException {
         SecuredCluster secured = new SecuredCluster(directory, 1);
         cluster = secured;
+        cluster.removeFoundingId();
         Token token = Token.generate();
         Credentials alice = Credentials.trusting(secured.root().ca())
                 .withTokenFile(Files.writeString(directory.resolve("token"), token.secret()));
@@ -113,6 +124,7 @@ final class RecreatedClusterTest {
     void aRegistrationReturnsOnceItsUserExistsAgain() throws IOException {
         SecuredCluster secured = new SecuredCluster(directory, 1);
         cluster = secured;
+        cluster.removeFoundingId();
         Token token = Token.generate();
         Credentials alice = Credentials.trusting(secured.root().ca())
                 .withTokenFile(Files.writeString(directory.resolve("token"), token.secret()));

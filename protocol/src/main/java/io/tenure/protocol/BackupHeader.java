@@ -3,6 +3,7 @@ package io.tenure.protocol;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
@@ -10,9 +11,12 @@ import java.util.zip.CRC32C;
 /**
  * The first line of a backup file, which a snapshot follows: {@code tenure-backup 1 CLUSTER TIME CHECKSUM}.
  *
- * @param time when the backup began, by the clock of the machine that took it
+ * <p>Version 0.11.0 accepts no further field, so the nanoseconds of TIME are the tag of the founding.
+ *
+ * @param time the second in which the backup began, by the clock of the machine that took it
+ * @param foundingTag nine digits of the cluster's founding ID, or 0 if it is unknown
  */
-public record BackupHeader(String clusterId, Instant time) {
+public record BackupHeader(String clusterId, Instant time, int foundingTag) {
     /** How every backup file begins, whatever its version. */
     public static final String MAGIC = "tenure-backup ";
 
@@ -21,9 +25,25 @@ public record BackupHeader(String clusterId, Instant time) {
 
     private static final String VERSION = "1";
 
+    private static final int TAG_MAX = 999_999_999;
+
+    public BackupHeader {
+        time = time.truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** Creates the header for a cluster whose founding ID is unknown. */
+    public BackupHeader(String clusterId, Instant time) {
+        this(clusterId, time, 0);
+    }
+
+    /** Returns this header for the cluster with that founding ID, which may be 0. */
+    public BackupHeader withFoundingId(long id) {
+        return new BackupHeader(clusterId, time, id == 0 ? 0 : Math.floorMod(id, TAG_MAX) + 1);
+    }
+
     /** Returns the line with its line feed. */
     public byte[] toBytes() {
-        String text = MAGIC + VERSION + ' ' + clusterId + ' ' + time + ' ';
+        String text = MAGIC + VERSION + ' ' + clusterId + ' ' + time.plusNanos(foundingTag) + ' ';
         CRC32C checksum = new CRC32C();
         checksum.update(text.getBytes(StandardCharsets.US_ASCII));
         return (text + HexFormat.of().toHexDigits((int) checksum.getValue()) + '\n')
@@ -52,7 +72,8 @@ public record BackupHeader(String clusterId, Instant time) {
                     "it has backup format " + fields[1] + ", and this version reads only format " + VERSION);
         }
         try {
-            BackupHeader header = fields.length == 5 ? new BackupHeader(fields[2], Instant.parse(fields[3])) : null;
+            Instant time = fields.length == 5 ? Instant.parse(fields[3]) : null;
+            BackupHeader header = time == null ? null : new BackupHeader(fields[2], time, time.getNano());
             if (header != null && Arrays.equals(header.toBytes(), line.getBytes(StandardCharsets.ISO_8859_1))) {
                 return header;
             }

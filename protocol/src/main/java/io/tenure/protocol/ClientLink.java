@@ -88,6 +88,7 @@ public final class ClientLink implements Link {
     private HostPort member;
 
     private HostPort entrance;
+    private Hello greeting = HELLO;
     private String remarkOnAddress = "";
     private boolean closed;
     /** Why one of the node's addresses was denied, or null. It says more than the failure of another address. */
@@ -106,6 +107,14 @@ public final class ClientLink implements Link {
         this.connectMillisMax = connectMillisMax;
         this.connection = connection;
         this.listener = listener;
+    }
+
+    /**
+     * States the founding ID of the client's cluster, or 0, before {@link #open}. A node that has none yet will report
+     * its own later, in a reply to no request.
+     */
+    public void expectFounding(long foundingId) {
+        greeting = HELLO.toBuilder().setFoundingId(foundingId).build();
     }
 
     /** Makes this link a tunnel to a member. {@link #open} must then get the addresses of the entrance. */
@@ -149,7 +158,7 @@ public final class ClientLink implements Link {
     }
 
     private ConnectHandshake addHandshake(Channel opened, boolean isWithEntrance) {
-        Hello hello = HELLO.toBuilder()
+        Hello hello = greeting.toBuilder()
                 .setPurpose(purpose)
                 .setToken(channels.dialer().token())
                 .setTunnelTo(isWithEntrance ? member.toString() : "")

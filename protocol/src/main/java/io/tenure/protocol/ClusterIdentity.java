@@ -14,25 +14,30 @@ import java.util.stream.Collectors;
 
 /**
  * What tells two clusters apart, even under one name. A part that a node has not stated is unknown, and matches any
- * value. The text form is {@code NAME[@RESTORED_AT][:UID]}.
+ * value. The text form is {@code NAME[@RESTORED_AT][:UID][/FOUNDING_ID]}.
  *
  * @param name the setting {@code clusterId}
  * @param restoredAt the index at which the cluster was restored or recovered, 0 if it never was, or {@link #UNKNOWN}
  * @param uid the random number that the first change of members has drawn, or 0 if it is unknown
+ * @param foundingId the random number that the founding or the restore has drawn, or 0 if it is unknown
  */
-public record ClusterIdentity(String name, long restoredAt, long uid) {
+public record ClusterIdentity(String name, long restoredAt, long uid, long foundingId) {
     public static final long UNKNOWN = -1;
 
     public static ClusterIdentity of(HelloReply hello) {
         return new ClusterIdentity(
-                hello.getClusterId(), hello.hasRestoredAt() ? hello.getRestoredAt() : UNKNOWN, hello.getClusterUid());
+                hello.getClusterId(),
+                hello.hasRestoredAt() ? hello.getRestoredAt() : UNKNOWN,
+                hello.getClusterUid(),
+                hello.getFoundingId());
     }
 
     public static ClusterIdentity of(NodeStatus status) {
         return new ClusterIdentity(
                 status.getClusterId(),
                 status.hasRestoredAt() ? status.getRestoredAt() : UNKNOWN,
-                status.getClusterUid());
+                status.getClusterUid(),
+                status.getFoundingId());
     }
 
     /**
@@ -41,7 +46,8 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
      * @throws IllegalArgumentException if the text has another form
      */
     public static ClusterIdentity parse(String text) {
-        Matcher parts = Pattern.compile("([A-Za-z0-9._-]{1,64})(?:@([0-9]{1,18}))?(?::([0-9a-f]{16}))?")
+        Matcher parts = Pattern.compile(
+                        "([A-Za-z0-9._-]{1,64})(?:@([0-9]{1,18}))?(?::([0-9a-f]{16}))?(?:/([0-9a-f]{16}))?")
                 .matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException("'" + text
@@ -50,7 +56,8 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
         return new ClusterIdentity(
                 parts.group(1),
                 parts.group(2) == null ? UNKNOWN : Long.parseLong(parts.group(2)),
-                parts.group(3) == null ? 0 : HexFormat.fromHexDigitsToLong(parts.group(3)));
+                parts.group(3) == null ? 0 : HexFormat.fromHexDigitsToLong(parts.group(3)),
+                parts.group(4) == null ? 0 : HexFormat.fromHexDigitsToLong(parts.group(4)));
     }
 
     /** Names each cluster with its addresses, for an error message. */
@@ -90,7 +97,16 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
     public boolean matches(ClusterIdentity other) {
         return name.equals(other.name)
                 && (restoredAt == other.restoredAt || restoredAt == UNKNOWN || other.restoredAt == UNKNOWN)
-                && (uid == other.uid || uid == 0 || other.uid == 0);
+                && !areDifferent(uid, other.uid)
+                && !areDifferent(foundingId, other.foundingId);
+    }
+
+    /**
+     * Returns whether a watch would resume at this position in an unrelated log. One from before a restore would not,
+     * because the node makes it list its keys again.
+     */
+    public boolean isForeignPosition(long index, long positionsFoundingId) {
+        return areDifferent(foundingId, positionsFoundingId) && index >= restoredAt;
     }
 
     /** Throws if the node that sent this handshake belongs to another cluster. */
@@ -103,17 +119,24 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
     /** Takes the unknown parts from an identity that matches. */
     public ClusterIdentity completedBy(ClusterIdentity other) {
         return new ClusterIdentity(
-                name, restoredAt == UNKNOWN ? other.restoredAt : restoredAt, uid == 0 ? other.uid : uid);
+                name,
+                restoredAt == UNKNOWN ? other.restoredAt : restoredAt,
+                uid == 0 ? other.uid : uid,
+                foundingId == 0 ? other.foundingId : foundingId);
+    }
+
+    public ClusterIdentity withFoundingId(long id) {
+        return new ClusterIdentity(name, restoredAt, uid, id);
     }
 
     /** Returns a handshake reply with the parts of this identity other than its name. */
     public HelloReply asHello() {
-        HelloReply.Builder hello = HelloReply.newBuilder().setClusterUid(uid);
+        HelloReply.Builder hello = HelloReply.newBuilder().setClusterUid(uid).setFoundingId(foundingId);
         return (restoredAt == UNKNOWN ? hello : hello.setRestoredAt(restoredAt)).build();
     }
 
     public void addTo(NodeStatus.Builder status) {
-        status.setClusterUid(uid);
+        status.setClusterUid(uid).setFoundingId(foundingId);
         if (restoredAt != UNKNOWN) {
             status.setRestoredAt(restoredAt);
         }
@@ -123,6 +146,7 @@ public record ClusterIdentity(String name, long restoredAt, long uid) {
     public String toString() {
         return name
                 + (restoredAt == UNKNOWN ? "" : "@" + restoredAt)
-                + (uid == 0 ? "" : ":" + HexFormat.of().toHexDigits(uid));
+                + (uid == 0 ? "" : ":" + HexFormat.of().toHexDigits(uid))
+                + (foundingId == 0 ? "" : "/" + HexFormat.of().toHexDigits(foundingId));
     }
 }

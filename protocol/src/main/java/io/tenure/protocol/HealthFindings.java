@@ -161,8 +161,44 @@ public final class HealthFindings {
                         "pings are often over 200 ms late",
                         "Check for packet loss, and for other traffic that fills the link.");
             case FLAPPING -> new Finding(code, ends, brief, "it works now, but was cut repeatedly", checkRoutes);
-            case CUT -> new Finding(code, ends, brief, "both nodes run, but their pings get no response", checkRoutes);
+            case CUT ->
+                refusalAmong(ends)
+                        .orElse(new Finding(
+                                code, ends, brief, "both nodes run, but their pings get no response", checkRoutes));
         };
+    }
+
+    /** A node that is refused has no connections, although the network works. */
+    private Optional<Finding> refusalAmong(List<Integer> ends) {
+        String brief = "nodes " + ends.get(0) + " and " + ends.get(1) + " are not connected";
+        for (int id : ends) {
+            if (number(id, NamedNumbers.REFUSED) > 0) {
+                return Optional.of(new Finding(
+                        "link_refused",
+                        ends,
+                        brief,
+                        "node " + id + " is refused, because it has lost its data or runs on an old copy",
+                        "Mount its disk. If the data is gone, stop the node, and run 'tenure rejoin'."));
+            }
+        }
+        if (ends.stream().noneMatch(id -> number(id, NamedNumbers.REFUSED_LINKS) > 0)) {
+            return Optional.empty();
+        }
+        Optional<Integer> empty = ends.stream()
+                .filter(id -> number(id, NamedNumbers.AWAITS_INIT) > 0)
+                .findFirst();
+        return Optional.of(empty.map(id -> new Finding(
+                        "link_refused",
+                        ends,
+                        brief,
+                        "node " + id + " has no data, and waits",
+                        "Check its disk and its settings."))
+                .orElse(new Finding(
+                        "link_refused",
+                        ends,
+                        brief,
+                        "a handshake is refused",
+                        "The logs of both nodes give the reason.")));
     }
 
     private Optional<LinkState> seenBy(int member, int peer) {

@@ -23,6 +23,7 @@ public final class NamedNumbers {
     public static final String CHECK_EQUAL = "checkEqual";
     public static final String CHECK_INDEX = "checkIndex";
     public static final String CHECK_NOT_CHECKED = "checkNotChecked";
+    public static final String AWAITS_INIT = "awaitsInit";
     public static final String DATA_BYTES = "dataBytes";
     public static final String DATA_BYTES_MAX = "dataBytesMax";
     public static final String DUMP_ERRORS = "dumpErrors";
@@ -40,6 +41,7 @@ public final class NamedNumbers {
     public static final String QUORUM_READS = "quorumReads";
     public static final String READ_LEASE = "readLease";
     public static final String REFUSED = "refused";
+    public static final String REFUSED_LINKS = "refusedLinks";
     public static final String REJOINING = "rejoining";
     public static final String TLS_CONNECTIONS = "tlsConnections";
     public static final String TLS_HANDSHAKES = "tlsHandshakes";
@@ -129,6 +131,16 @@ public final class NamedNumbers {
     /** Returns the start of a URL of a node's etcd port, which has TLS if the node has a certificate. */
     public static String etcdScheme(Map<String, Long> numbers) {
         return numbers.containsKey(CERTIFICATE_EXPIRES_SECONDS) ? "https://" : "http://";
+    }
+
+    /** Whether the node has no data, and waits for {@code kv init}. */
+    public static boolean awaitsInit(Map<String, Long> numbers) {
+        return numbers.getOrDefault(AWAITS_INIT, 0L) != 0;
+    }
+
+    /** Whether the node has lost its data, or a handshake with a peer has been refused, so that its links are down. */
+    public static boolean isRefused(Map<String, Long> numbers) {
+        return numbers.getOrDefault(REFUSED, 0L) != 0 || numbers.getOrDefault(REFUSED_LINKS, 0L) != 0;
     }
 
     public static Voting voting(Map<String, Long> numbers) {

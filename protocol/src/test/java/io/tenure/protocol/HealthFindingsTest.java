@@ -83,6 +83,19 @@ final class HealthFindingsTest {
                         "the voters' settings disagree on timing: node 0 has profile geo; node 2 has profile lan");
     }
 
+    @Test
+    void aRefusalIsNotReportedAsACutLink() {
+        report(0, "linkTo2", 4);
+        report(2, "linkTo0", 4);
+        report(0, "refusedLinks", 1);
+        assertThat(findings()).containsExactly("nodes 0 and 2 are not connected: a handshake is refused");
+        report(2, "awaitsInit", 1);
+        assertThat(findings()).singleElement().asString().endsWith("node 2 has no data, and waits");
+        report(0, "refusedLinks", 0);
+        report(2, "refused", 1);
+        assertThat(findings()).singleElement().asString().contains("node 2 is refused");
+    }
+
     private void report(int node, String name, long value) {
         numbers.computeIfAbsent(node, id -> new HashMap<>(Map.of("diskSlow", 0L)))
                 .put(name, value);

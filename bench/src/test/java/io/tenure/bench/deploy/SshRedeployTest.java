@@ -38,7 +38,7 @@ final class SshRedeployTest {
                 cd home
                 line="${*: -1}"
                 [[ "$line" != */run/tenure/state* ]] || exec echo ready
-                if [[ "$line" = *'node.sh kv '*' init '* ]]; then echo 'ran kv init'; exit "${INIT_EXIT_CODE:-0}"; fi
+                if [[ "$line" = *'node.sh kv '*' init --single-member '* ]]; then echo 'ran kv init'; exit "${INIT_EXIT_CODE:-0}"; fi
                 [[ "$line" = *'node.sh status '* ]] || exec bash -c "${line/node.sh deploy/node.sh install}"
                 """);
         Files.writeString(scratch.resolve("inventory"), "0 a 127.0.0.1\n");

@@ -19,7 +19,6 @@ import io.tenure.protocol.proto.Outcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -65,7 +64,7 @@ public final class Backup {
      * @throws java.io.UncheckedIOException if the output cannot be written
      */
     public Taken take() throws IOException {
-        Instant begin = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        Instant begin = Instant.now();
         long index = AcknowledgedIndex.read(client)
                 .orElseThrow(() -> new Denied("denied: a backup needs the admin role or the root certificate"));
         RoutedStatus routed = client.routedStatus();
@@ -80,7 +79,7 @@ public final class Backup {
         for (ClusterStatus.Node node : nodes) {
             try (MemberLink member = new MemberLink(client, routed)) {
                 HelloReply hello = member.connectOrAnother(node);
-                output.begin(new BackupHeader(status.cluster(), begin));
+                output.begin(new BackupHeader(status.cluster(), begin).withFoundingId(hello.getFoundingId()));
                 download(member.link(), index);
                 SnapshotCheck.Contents contents = output.verify();
                 if (contents.index() < index) {

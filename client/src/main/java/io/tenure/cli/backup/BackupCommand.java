@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Save a consistent copy of all keys to a file.",
             "The cluster keeps serving. The backup includes every write that was acknowledged before the command began. An existing"
-                    + " FILE is replaced only by a complete and verified backup, and is kept as FILE.previous until the next one. It is kept for good as FILE.kept-N if it has a higher index or term, or"
+                    + " FILE is replaced only by a complete and verified backup, and is kept as FILE.previous until the next one. It is kept for good as FILE.kept-N if it has a higher index or term, another founding ID, or"
                     + " another clusterId. 'tenure restore' creates a new cluster from it."
         },
         footerHeading = Subcommand.EXAMPLES,

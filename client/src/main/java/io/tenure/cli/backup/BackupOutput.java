@@ -154,7 +154,7 @@ public final class BackupOutput implements BackupTarget {
             keepPrevious();
         }
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        saved = new StoredBackup(target, taken.clusterId(), taken.index(), taken.term());
+        saved = new StoredBackup(target, taken.clusterId(), taken.foundingTag(), taken.index(), taken.term());
         if (target.getFileSystem()
                 .supportedFileAttributeViews()
                 .contains("posix")) { // Windows cannot sync a directory.

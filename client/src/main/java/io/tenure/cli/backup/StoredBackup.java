@@ -2,6 +2,7 @@ package io.tenure.cli.backup;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.SnapshotCheck;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** An earlier backup, as its first lines describe it. */
-record StoredBackup(Path file, String clusterId, long index, long term) {
+record StoredBackup(Path file, String clusterId, int foundingTag, long index, long term) {
     private static final int START_BYTES = 512;
     private static final Pattern START = Pattern.compile(
             BackupHeader.MAGIC + "\\d+ ([\\w.-]+) .*\ntenure-snapshot \\d+\nlast (\\d{1,18}) (\\d{1,18})");
@@ -25,15 +26,28 @@ record StoredBackup(Path file, String clusterId, long index, long term) {
     /** Returns empty if there is no such file, or if it is not a backup. */
     static Optional<StoredBackup> read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            Matcher start = START.matcher(new String(in.readNBytes(START_BYTES), StandardCharsets.ISO_8859_1));
+            byte[] bytes = in.readNBytes(START_BYTES);
+            Matcher start = START.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
             return start.lookingAt()
                     ? Optional.of(new StoredBackup(
-                            file, start.group(1), Long.parseLong(start.group(2)), Long.parseLong(start.group(3))))
+                            file,
+                            start.group(1),
+                            foundingTagIn(bytes),
+                            Long.parseLong(start.group(2)),
+                            Long.parseLong(start.group(3))))
                     : Optional.empty();
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (AccessDeniedException e) {
             throw new IOException("no permission to read " + file + ", which may be the last good backup", e);
+        }
+    }
+
+    private static int foundingTagIn(byte[] start) {
+        try {
+            return BackupHeader.parse(start).foundingTag();
+        } catch (IllegalArgumentException corruptLine) {
+            return 0; // The lines after it can still show a fall of the index.
         }
     }
 
@@ -55,7 +69,10 @@ record StoredBackup(Path file, String clusterId, long index, long term) {
 
     /** Whether a later backup has all that this one has, apart from what clients have changed since. */
     boolean isSupersededBy(StoredBackup later) {
-        return clusterId.equals(later.clusterId) && index <= later.index && term <= later.term;
+        return clusterId.equals(later.clusterId)
+                && !ClusterIdentity.areDifferent(foundingTag, later.foundingTag)
+                && index <= later.index
+                && term <= later.term;
     }
 
     /** Gives the file a name that no backup replaces and no retention deletes, and returns a warning about it. */
@@ -73,6 +90,9 @@ record StoredBackup(Path file, String clusterId, long index, long term) {
     private String contradiction(StoredBackup later) {
         if (!clusterId.equals(later.clusterId)) {
             return "it is of cluster " + clusterId + ", not of " + later.clusterId;
+        }
+        if (index <= later.index && term <= later.term) {
+            return "cluster " + clusterId + " has been founded again since, and may have lost its data";
         }
         String fall = index > later.index
                 ? "the index has fallen from " + index + " to " + later.index

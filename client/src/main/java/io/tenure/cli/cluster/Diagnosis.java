@@ -2,9 +2,11 @@ package io.tenure.cli.cluster;
 
 import io.tenure.client.ClusterStatus;
 import io.tenure.protocol.ClusterIdentity;
+import io.tenure.protocol.FixedReasons;
 import io.tenure.protocol.HealthFindings;
 import io.tenure.protocol.LinkState;
 import io.tenure.protocol.Majority;
+import io.tenure.protocol.NamedNumbers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,22 +38,44 @@ public final class Diagnosis {
         }
         List<ClusterStatus.Node> missing = missingVoters(status);
         if (looksNew(status)) {
-            return Optional.of(adviceWithoutData(missing));
+            return Optional.of(adviceWithoutData(status, missing));
         }
         int voters = status.voters().size();
         int available = voters - missing.size();
         if (available >= Majority.of(voters)) {
-            return Optional.of("no leader responds, although " + available + " of " + voters + " voters do"
-                    + (missing.isEmpty() ? "" : ": " + describe(missing))
-                    + ". If this lasts, check the logs of the nodes, and the network between them and to this client");
+            return Optional.of(
+                    "no leader responds, although " + available + " of " + voters + " voters do"
+                            + (missing.isEmpty() ? "" : ": " + describe(status, missing))
+                            + (isAnyRefused(status)
+                                    ? ". Nodes refuse each other, and their logs give the reason"
+                                    : ". If this lasts, check the logs of the nodes, and the network between them and to this client"));
         }
-        boolean isAnyDown = missing.stream().anyMatch(node -> node.report().isEmpty());
+        long down = missing.stream().filter(node -> isSilent(status, node)).count();
         return Optional.of("no majority: " + available + " of " + voters + " voters " + (available == 1 ? "is" : "are")
-                + " available, and " + Majority.of(voters) + " are needed: " + describe(missing)
-                + (isAnyDown
+                + " available, and " + Majority.of(voters) + " are needed: " + describe(status, missing)
+                + (down > 0
                         ? ". Start the nodes that are down, or repair the network. Ask any that are running, because they may have a leader"
                         : "")
-                + ". If the majority is lost for good, see 'tenure recover' in docs/backup.md");
+                + (voters - down >= Majority.of(voters)
+                        ? ". A majority of the voters is running, so discard no data. Check that their disks are mounted,"
+                                + " and see docs/failures.md"
+                        : ". If the majority is lost for good, see 'tenure recover' in docs/backup.md"));
+    }
+
+    /** A node of {@code tenure join} responds without a status while it has no data. */
+    private static boolean isWaitingToJoin(ClusterStatus status, ClusterStatus.Node node) {
+        return node.report().isEmpty() && FixedReasons.isUnjoined(node.error(), status.cluster());
+    }
+
+    private static boolean isSilent(ClusterStatus status, ClusterStatus.Node node) {
+        return node.report().isEmpty() && !isWaitingToJoin(status, node);
+    }
+
+    /** Says why a node has sent no status. */
+    static String absenceOf(ClusterStatus status, ClusterStatus.Node node) {
+        return isWaitingToJoin(status, node)
+                ? "runs without data, and is waiting to join the cluster"
+                : "is unreachable (" + node.error() + ")";
     }
 
     /**
@@ -71,7 +95,7 @@ public final class Diagnosis {
             if (status.leader().isEmpty() && !leader.isEmpty()) {
                 return Optional.of("this client cannot reach the leader, but node "
                         + follower.id().orElseThrow()
-                        + " follows it: " + describe(leader)
+                        + " follows it: " + describe(status, leader)
                         + ". If this lasts, add an address of the leader to --cluster, or that of a node that carries"
                         + " tunnels (limits.tunnelsMax)."
                         + " If the leader has moved, run 'kv members update' with its new client address as --cluster");
@@ -87,7 +111,7 @@ public final class Diagnosis {
     public static List<String> ofVotersWithoutVote(ClusterStatus status) {
         return missingVoters(status).stream()
                 .filter(node -> node.report().isPresent())
-                .map(node -> "warning: " + describe(List.of(node)))
+                .map(node -> "warning: " + describe(status, List.of(node)))
                 .toList();
     }
 
@@ -96,9 +120,12 @@ public final class Diagnosis {
         return status.nodes().stream()
                 .filter(node -> node.id().isPresent() && node.report().isEmpty())
                 .map(node -> "warning: node " + node.id().getAsInt() + " at " + node.address()
-                        + " does not respond to this client"
-                        + (isCutFromLeader(status, node.id().getAsInt()) ? " or to the leader" : "") + " ("
-                        + node.error() + "). It may be down, hung or cut off")
+                        + (isWaitingToJoin(status, node)
+                                ? " " + absenceOf(status, node)
+                                : " does not respond to this client"
+                                        + (isCutFromLeader(status, node.id().getAsInt()) ? " or to the leader" : "")
+                                        + " ("
+                                        + node.error() + "). It may be down, hung or cut off"))
                 .toList();
     }
 
@@ -133,13 +160,25 @@ public final class Diagnosis {
                 && reports.stream().allMatch(report -> Majority.canVote(report.numbers()));
     }
 
-    private static String adviceWithoutData(List<ClusterStatus.Node> missing) {
-        return "no node that responds has data" + (missing.isEmpty() ? "" : ", and " + describe(missing))
+    private static String adviceWithoutData(ClusterStatus status, List<ClusterStatus.Node> missing) {
+        if (status.voters().size() == 1) {
+            // The first node of a cluster that has grown looks the same, so name no command.
+            return "the only known member has no data, and waits. If it has ever belonged to a cluster, stop it, and mount"
+                    + " its disk, replace the member (docs/members.md), or restore a backup (docs/backup.md). Only if it is"
+                    + " new, see 'Found the cluster' in docs/deployment.md";
+        }
+        return "no node that responds has data" + (missing.isEmpty() ? "" : ", and " + describe(status, missing))
                 + ". If the cluster had data, stop these nodes, and mount their disks or restore a backup (docs/backup.md)."
                 + " To found a new cluster, "
                 + (missing.isEmpty()
                         ? "run 'kv init'"
                         : "start all members and run 'kv init', or see 'tenure begin --help'");
+    }
+
+    private static boolean isAnyRefused(ClusterStatus status) {
+        return status.nodes().stream()
+                .flatMap(node -> node.report().stream())
+                .anyMatch(report -> NamedNumbers.isRefused(report.numbers()));
     }
 
     private static List<ClusterStatus.Node> missingVoters(ClusterStatus status) {
@@ -151,12 +190,12 @@ public final class Diagnosis {
                 .toList();
     }
 
-    private static String describe(List<ClusterStatus.Node> nodes) {
+    private static String describe(ClusterStatus status, List<ClusterStatus.Node> nodes) {
         return nodes.stream()
                 .map(node -> "node " + node.id().orElseThrow() + " at " + node.address()
                         + node.report()
                                 .map(report -> " cannot vote (" + report.trouble() + ")")
-                                .orElse(" is unreachable (" + node.error() + ")"))
+                                .orElse(" " + absenceOf(status, node)))
                 .collect(Collectors.joining(", "));
     }
 }

@@ -8,6 +8,7 @@ import io.tenure.cli.common.Subcommand;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.RoutedStatus;
 import io.tenure.protocol.FixedReasons;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.MembersRequest;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code kv init}. */
 @Command(
@@ -30,14 +32,20 @@ import picocli.CommandLine.Command;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the cluster was founded, or a member already has data",
-            "2:a member did not respond within the timeout, so nothing was changed",
+            "2:nothing was changed, because an address is silent or has another cluster's data, or --single-member is missing",
             "3:the members may found the cluster, but have not elected a leader yet; repeat the command",
             "5:denied; secured nodes need the root certificate"
         },
         footerHeading = Subcommand.EXAMPLES,
-        footer = {"  kv init", "  kv init --cluster db0:7200 --timeout 5m"})
+        footer = {"  kv init", "  kv init --single-member", "  kv init --cluster db0:7200 --timeout 5m"})
 public final class InitCommand extends Subcommand {
     private static final int POLL_MILLIS = 100;
+
+    @Option(
+            names = "--single-member",
+            description = "Allow a cluster that begins with one member, as with 'tenure join --auto'. No peer can tell"
+                    + " whether that node has only lost its disk, so check that it has never belonged to a cluster.")
+    private boolean allowsSingleMember;
 
     /** Whether a node may have received the permission to found the cluster. */
     private boolean hasAsked;
@@ -64,6 +72,13 @@ public final class InitCommand extends Subcommand {
         RoutedStatus routed = kv.client().routedStatus();
         ClusterStatus status = routed.status();
         ClusterCommands.requireOneCluster(status);
+        GivenNodes given = hasAsked ? GivenNodes.NONE : GivenNodes.ask(kv.client(), status);
+        Optional<String> foreignData = given.foreignData();
+        if (foreignData.isPresent()) {
+            return refuse(
+                    foreignData.get() + ". Nothing was changed. If the empty node belongs to that cluster, mount its"
+                            + " disk or replace the member (docs/members.md). Otherwise, remove that address from --cluster");
+        }
         Optional<ClusterStatus.Node> withData = status.nodes().stream()
                 .filter(node ->
                         node.report().filter(report -> report.lastIndex() > 0).isPresent())
@@ -83,7 +98,27 @@ public final class InitCommand extends Subcommand {
                     + ". Start them, or see 'tenure begin --help'";
             return Optional.empty();
         }
-        return askAll(routed);
+        if (given.hasData() || !given.silent().isEmpty()) {
+            obstacle = "all given addresses must respond without data: " + String.join(", ", given.silent());
+            return Optional.empty();
+        }
+        return status.voters().size() == 1 && !allowsSingleMember ? withoutPermission(status) : askAll(routed);
+    }
+
+    /** A member on loopback founds its cluster in a moment. One of version 0.11.0 does not report that it waits. */
+    private Optional<Integer> withoutPermission(ClusterStatus status) {
+        obstacle = "this would found a cluster with a single member. If that node has ever belonged to a cluster, mount"
+                + " its disk or replace the member (docs/members.md), because a second cluster would accept writes that"
+                + " the first never gets. If it is new, add --single-member";
+        boolean waits = status.nodes().stream()
+                .flatMap(node -> node.report().stream())
+                .anyMatch(report -> NamedNumbers.awaitsInit(report.numbers()));
+        return waits ? refuse(obstacle) : Optional.empty();
+    }
+
+    private Optional<Integer> refuse(String reason) {
+        kv.printError("not done: " + reason);
+        return Optional.of(ExitCode.NOT_DONE);
     }
 
     private Optional<Integer> askAll(RoutedStatus routed) {

@@ -59,7 +59,7 @@ final class MemberReadiness {
                 .findFirst()
                 .orElseThrow();
         List<String> problems = members(status)
-                .flatMap(node -> problemOf(node, leader).map(problem -> name(node) + problem).stream())
+                .flatMap(node -> problemOf(status, node, leader).map(problem -> name(node) + problem).stream())
                 .toList();
         if (!problems.isEmpty() || goalIndex >= 0) {
             return problems;
@@ -88,9 +88,9 @@ final class MemberReadiness {
                         .isEmpty());
     }
 
-    private Optional<String> problemOf(ClusterStatus.Node node, ClusterStatus.Report leader) {
+    private Optional<String> problemOf(ClusterStatus status, ClusterStatus.Node node, ClusterStatus.Report leader) {
         if (node.report().isEmpty()) {
-            return Optional.of("is unreachable (" + node.error() + ")");
+            return Optional.of(Diagnosis.absenceOf(status, node));
         }
         ClusterStatus.Report report = node.report().get();
         if (!Majority.canVote(report.numbers())) {

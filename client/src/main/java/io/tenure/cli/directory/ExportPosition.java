@@ -34,11 +34,17 @@ final class ExportPosition {
     private final TenureClient client;
     private final KeyRange range;
     private final Path file;
+    private final Path foundingFile;
     private final ExportWitness witness;
     private final KeysDigest received = new KeysDigest();
 
     private long revision = NONE;
     private long digest;
+
+    /** The founding ID of the cluster that the files came from, or 0 if it is unknown. */
+    private long foundingId;
+
+    private long savedFoundingId;
     private OptionalLong revisionBeforeRestore = OptionalLong.empty();
 
     /** Whether there has been proof of another cluster, which may since have caught up and dropped its history. */
@@ -60,6 +66,7 @@ final class ExportPosition {
         this.client = client;
         this.range = range;
         file = state.resolve("position");
+        foundingFile = state.resolve("founding");
         witness = new ExportWitness(client, range, state);
     }
 
@@ -74,6 +81,10 @@ final class ExportPosition {
             digest = HexFormat.fromHexDigitsToLong(line.group(2));
             wasRefused = line.group(3) != null;
             witness.load(text());
+            String founding =
+                    Files.exists(foundingFile) ? Files.readString(foundingFile, StandardCharsets.ISO_8859_1) : "";
+            foundingId = founding.matches("[0-9a-f]{16}\n") ? HexFormat.fromHexDigitsToLong(founding.strip()) : 0;
+            savedFoundingId = foundingId;
         }
     }
 
@@ -120,7 +131,11 @@ final class ExportPosition {
                     || (hasOtherSource && received.value() != digest && !witness.confirms(received, changes))) {
                 requireSameHistory();
             }
+            if (ClusterIdentity.areDifferent(foundingId, cluster().foundingId())) {
+                throw refuse("the files are from another cluster, or this one has been founded again since");
+            }
         }
+        foundingId = cluster().foundingId();
         revision = reached;
         digest = received.value();
         isInDoubt = false;
@@ -143,7 +158,11 @@ final class ExportPosition {
     }
 
     private boolean isRestoredSince() {
-        return ClusterIdentity.parse(client.clusterId().orElseThrow()).restoredAt() > revision;
+        return cluster().restoredAt() > revision;
+    }
+
+    private ClusterIdentity cluster() {
+        return ClusterIdentity.parse(client.clusterId().orElseThrow());
     }
 
     private void requireReached() throws IOException {
@@ -189,6 +208,10 @@ final class ExportPosition {
 
     /** Records the last complete state. The next switch of the files syncs the directory. */
     void save() throws IOException {
+        if (foundingId != savedFoundingId || saved == null) {
+            FileTree.replace(foundingFile, HexFormat.of().toHexDigits(foundingId) + "\n", FileMode.PRIVATE);
+            savedFoundingId = foundingId;
+        }
         FileTree.replace(file, text() + (wasRefused ? REFUSED : "") + "\n", FileMode.PRIVATE);
         revisionBeforeRestore = OptionalLong.empty();
         saved = text();

@@ -31,7 +31,6 @@ import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -211,8 +210,8 @@ public final class NodeBridge implements LocalNode {
 
     /** It keeps one link, so that the gateway checks the caller for each part, but audits the backup only once. */
     private final class GatewayDownload implements Download {
-        private final BackupHeader header =
-                new BackupHeader(cluster().clusterId(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
+        private final BackupHeader header = new BackupHeader(cluster().clusterId(), Instant.now())
+                .withFoundingId(cluster().foundingId());
 
         /** Confined to the network thread. */
         private GatewayLink link;

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -27,6 +28,9 @@ public final class Overview {
     /** The statuses of the members that have responded, by node ID. */
     final Map<Integer, NodeStatus> statuses;
 
+    /** The members at whose address a node without data is waiting to join. */
+    final Set<Integer> unjoined;
+
     /** The members' health as the leader reports it; empty unless a leader has responded. */
     final Map<Integer, MemberHealth> health;
 
@@ -41,6 +45,7 @@ public final class Overview {
             long timeMillis,
             Configuration members,
             Map<Integer, NodeStatus> statuses,
+            Set<Integer> unjoined,
             Map<Integer, MemberHealth> health,
             List<Run> runs) {
         this.clusterId = clusterId;
@@ -48,6 +53,7 @@ public final class Overview {
         this.timeMillis = timeMillis;
         this.members = members;
         this.statuses = Map.copyOf(statuses);
+        this.unjoined = Set.copyOf(unjoined);
         this.health = Map.copyOf(health);
         this.runs = runs;
         leader = findLeader(statuses);

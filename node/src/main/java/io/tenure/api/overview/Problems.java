@@ -93,7 +93,9 @@ final class Problems {
                     null,
                     brief,
                     "There is no leader: " + brief + ", as node " + cluster.self + " sees it, which is not a majority.",
-                    "Start the members that are down, or repair the network. " + RECOVERY_STEPS));
+                    cluster.members.isQuorum(id -> cluster.statuses.containsKey(id) || cluster.unjoined.contains(id))
+                            ? "A majority of the voters is running, so discard no data. Check that their disks are mounted, and start the members that are down."
+                            : "Start the members that are down, or repair the network. " + RECOVERY_STEPS));
         } else if (!cluster.hasLeader()) {
             found.add(
                     new Problem(
@@ -102,7 +104,9 @@ final class Problems {
                             null,
                             "it has no leader",
                             "A majority of the voters is running, but they have not elected a leader.",
-                            "An election normally takes less than a second. If this lasts, check the logs of the members and the network between their peer ports."));
+                            cluster.statuses.values().stream().anyMatch(Problems::isEmptyOrRefused)
+                                    ? "Members have no data, or are refused. See their logs."
+                                    : "An election normally takes less than a second. If this lasts, check the logs of the members and the network between their peer ports."));
         } else if (leader != null
                 && leader.getLeaseLeftMillis() < 0
                 && leader.getTiming().getLeaseMillis() > 0) {
@@ -119,6 +123,15 @@ final class Problems {
         int node = member.id();
         NodeStatus status = cluster.statuses.get(node);
         MemberHealth health = cluster.health.get(node);
+        if (cluster.unjoined.contains(node)) {
+            warn(
+                    "unreachable",
+                    node,
+                    "runs without data",
+                    "It is waiting to join the cluster.",
+                    "If it should have data, stop it and mount its disk. Otherwise, see its log.");
+            return;
+        }
         if (status == null) {
             warn(
                     "unreachable",
@@ -152,7 +165,9 @@ final class Problems {
                     node,
                     "has no contact with the leader",
                     "It is running, but it does not follow node " + cluster.leader + ".",
-                    "Check its log, and the network between the peer ports of the two nodes.");
+                    isEmptyOrRefused(status)
+                            ? "It has no data, or is refused. See its log."
+                            : "Check its log, and the network between the peer ports of the two nodes.");
         } else if (health != null && (health.getSnapshotTotalBytes() > 0 || health.getLagEntries() > LAG_ENTRIES_MAX)) {
             warn(
                     "lagging",
@@ -162,6 +177,10 @@ final class Problems {
                             + (health.getSnapshotTotalBytes() > 0 ? ", and is receiving a snapshot." : "."),
                     "Wait for it to catch up. If the lag keeps growing, check its disk and network.");
         }
+    }
+
+    private static boolean isEmptyOrRefused(NodeStatus status) {
+        return NamedNumbers.isRefused(NamedNumbers.of(status)) || NamedNumbers.awaitsInit(NamedNumbers.of(status));
     }
 
     private boolean isUnheard(MemberHealth health) {

@@ -58,7 +58,7 @@ final class JoinCommand implements Callable<Integer> {
             names = "--auto",
             description =
                     "For orchestrators, which give all nodes the same --cluster list of all nodes. The node waits for the cluster, becomes a"
-                            + " voter, and replaces the member that has its address. If all nodes are new, \"kv init\" founds the cluster on the first of the list.")
+                            + " voter, and replaces the member that has its address. If all nodes are new, \"kv init --single-member\" founds the cluster on the first of the list.")
     private boolean isAuto;
 
     @Option(

@@ -129,7 +129,7 @@ final class LeaderCalls implements AutoCloseable {
 
     private static String problemIn(ClientReply reply) {
         return reply.getOutcome() == Outcome.NOT_LEADER && reply.getLeaderId() < 0
-                ? "it knows no leader; if this lasts, \"kv status\" says which members are down, or that the cluster needs \"kv init\""
+                ? "it knows no leader; if this lasts, \"kv status\" says which members are down, or that the cluster has not been founded"
                 : reply.getReason();
     }
 

@@ -16,6 +16,7 @@ import io.tenure.gateway.GatewayClient;
 import io.tenure.model.request.Response;
 import io.tenure.protocol.AcceptHandshake;
 import io.tenure.protocol.ClientPort;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.FrameException;
@@ -249,6 +250,11 @@ public final class ClientServer {
         private boolean takesKeepalives;
         private long machineId;
         private boolean isForwarder;
+
+        /** The hello of a client that has not been told this node's founding ID yet, or null. */
+        private Hello awaitsFounding;
+
+        private boolean isOfOtherFounding;
         private boolean pausedByGateway;
         private boolean waitsForTurn;
         private boolean hasReceived;
@@ -264,6 +270,7 @@ public final class ClientServer {
 
         HelloReply greet(Hello hello) {
             HelloReply reply = replyTo(hello);
+            awaitsFounding = reply != null && reply.getFoundingId() == 0 && hello.hasFoundingId() ? hello : null;
             if (isForwarder) {
                 meter.countForNobody();
             } else {
@@ -422,6 +429,10 @@ public final class ClientServer {
 
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, Object request) {
+            reportFounding();
+            if (isOfOtherFounding) {
+                return; // The report makes the client close the connection.
+            }
             if (!isForwarder) {
                 RequestSamples.count(meter, caller, request);
             }
@@ -440,6 +451,17 @@ public final class ClientServer {
                 if (network.turns().isSliceOver()) {
                     yieldTurn();
                 }
+            }
+        }
+
+        /** A client may have connected to an empty node, which has founded or joined a cluster since. */
+        private void reportFounding() {
+            long foundingId = awaitsFounding == null ? 0 : gateway.foundingId();
+            if (foundingId != 0) {
+                isOfOtherFounding = ClusterIdentity.areDifferent(foundingId, awaitsFounding.getFoundingId());
+                awaitsFounding = null;
+                replies.add(ClientReply.newBuilder().setFoundingId(foundingId).build());
+                replies.flush();
             }
         }
 
@@ -511,18 +533,21 @@ public final class ClientServer {
             if (RequestSamples.isRefusal(reply.getOutcome())) {
                 meter.onRefusal();
             }
+            reportFounding();
             replies.add(reply);
             afterResponse();
         }
 
         @Override
         public void sendWritten(long requestId, int nodeId, long term, int leaderId, long index, int count) {
+            reportFounding();
             replies.addWritten(requestId, nodeId, term, leaderId, index, count);
             afterResponse();
         }
 
         @Override
         public void sendEvaluatedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
+            reportFounding();
             replies.addJudgedSet(
                     requestId,
                     nodeId,

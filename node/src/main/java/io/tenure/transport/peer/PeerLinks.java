@@ -221,6 +221,11 @@ public final class PeerLinks implements PeerSender {
     }
 
     @Override
+    public long refusedLinks() {
+        return links.values().stream().filter(PeerLink::isRefused).count();
+    }
+
+    @Override
     public void flush() {
         if (loop.inEventLoop()) {
             links.values().forEach(link -> link.queue.writeOffered());

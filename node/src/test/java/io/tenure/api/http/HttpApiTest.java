@@ -276,10 +276,14 @@ final class HttpApiTest {
                 .addKeysBuilder()
                 .setKey(Request.bytes("a/1"))
                 .setFolderCount(2);
-        assertThat(KeyListing.page(request, scan.build(), reply.build()).body().toStringUtf8())
+        assertThat(KeyListing.page(request, scan.build(), reply.build(), 0)
+                        .body()
+                        .toStringUtf8())
                 .contains("\"keys\":[],\"prefixes\":[{\"prefix\":\"a/\",\"count\":2}]", "/keys?start=a0");
         scan.getSpanBuilder().setEnd(Request.bytes("a/9"));
-        assertThat(KeyListing.page(request, scan.build(), reply.build()).body().toStringUtf8())
+        assertThat(KeyListing.page(request, scan.build(), reply.build(), 0)
+                        .body()
+                        .toStringUtf8())
                 .doesNotContain("next");
     }
 
@@ -293,7 +297,7 @@ final class HttpApiTest {
                 .getVersionBuilder()
                 .setKept(true)
                 .setDeadlineMillis(5);
-        assertThat(KeyListing.page(request, ScanRequest.getDefaultInstance(), reply.build())
+        assertThat(KeyListing.page(request, ScanRequest.getDefaultInstance(), reply.build(), 0)
                         .body()
                         .toStringUtf8())
                 .contains("\"kept\":true", "expiryTime");

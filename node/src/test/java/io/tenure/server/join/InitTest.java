@@ -1,6 +1,7 @@
 package io.tenure.server.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cli.KvRun;
 import io.tenure.client.ClientOptions;
@@ -13,6 +14,7 @@ import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.FoundingFile;
 import io.tenure.storage.format.MembersFile;
 import io.tenure.storage.format.MetadataFiles;
 import io.tenure.transport.Await;
@@ -24,8 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -121,9 +125,9 @@ final class InitTest {
             joined.add(threads.submit(joiner(id, "127.0.0.1")::register));
         }
         running.put(0, TenureNode.start(joiner(0, NAME).register()));
-        assertThat(succeed("status")).contains("run 'kv init'");
+        assertThat(kv(Await.TIMEOUT, "init").err()).contains("--single-member");
 
-        assertThat(succeed("init")).contains("Founded cluster init.");
+        assertThat(succeed("init", "--single-member")).contains("Founded cluster init.");
 
         for (Future<Settings> each : joined) {
             assertThat(each.get().nodeId()).isPositive();
@@ -140,10 +144,12 @@ final class InitTest {
             each.get();
         }
         succeed("set", "a", "kept");
+        assertThat(succeed("status")).containsOnlyOnce("identity, for --cluster-id: init@0:");
         IntStream.range(0, 3).forEach(this::stop);
 
         members = 1;
         start("wiped", 0);
+        assertThat(kv(Await.TIMEOUT, "init").exitCode()).isEqualTo(2);
         assertThat(kv(Duration.ofSeconds(3), "set", "a", "lost").exitCode()).isEqualTo(2);
 
         members = 3;
@@ -167,6 +173,121 @@ final class InitTest {
 
         succeed("health", "--all");
         assertThat(succeed("status")).doesNotContain("waits");
+        assertOneFoundingId("disk");
+    }
+
+    @Test
+    void racingCallsFoundOneCluster() throws Exception {
+        start("disk", 0, 1, 2);
+        for (Future<String> call : threads.invokeAll(Collections.<Callable<String>>nCopies(4, () -> succeed("init")))) {
+            assertThat(call.get()).containsIgnoringCase("cluster init");
+        }
+        succeed("health", "--all");
+        assertOneFoundingId("disk");
+    }
+
+    @Test
+    void aSingleMemberIsFoundedOnlyWithTheFlagAndNoMessagePrintsThatCommand() {
+        members = 1;
+        try (LoggedLines log = new LoggedLines()) {
+            start("disk", 0);
+            log.await(WAITS);
+            assertThat(log.lines()).noneMatch(line -> line.contains("kv init"));
+        }
+        assertThat(succeed("status")).contains("has no data, and waits").doesNotContain("kv init");
+
+        KvRun refused = kv(Await.TIMEOUT, "init");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("replace the member", "--single-member");
+
+        assertThat(succeed("init", "--single-member")).contains("Founded cluster init.");
+        assertThat(succeed("init")).contains("Nothing was changed");
+    }
+
+    @Test
+    void aGivenAddressThatIsSilentOrHasAnotherClustersDataStopsTheFounding() throws IOException {
+        members = 1;
+        start("disk", 0);
+        assertThat(initAt(addresses() + "," + client(1)).err())
+                .startsWith("kv: not done")
+                .contains(client(1).toString());
+
+        try (ClusterWithPorts namesake = new ClusterWithPorts("init", directory.resolve("other"), 1)) {
+            namesake.startAll();
+            namesake.client().set("a", "1");
+            for (String given :
+                    List.of(namesake.addresses() + "," + addresses(), addresses() + "," + namesake.addresses())) {
+                KvRun refused = initAt(given);
+                assertThat(refused.exitCode()).isEqualTo(2);
+                assertThat(refused.err()).contains(namesake.addresses() + " has the data of cluster init@0/");
+            }
+        }
+        assertThat(succeed("status")).contains("has no data, and waits");
+    }
+
+    /** The handshake of an empty node cannot show that it will belong to another cluster. */
+    @Test
+    void aClientThatIsConnectedDuringASecondFoundingWritesNothing() {
+        members = 1;
+        start("disk", 0);
+        try (TenureClient old =
+                TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Duration.ofSeconds(5)))) {
+            old.status();
+            succeed("init", "--single-member");
+            old.set("a", "old");
+            stop(0);
+            start("wiped", 0);
+            Await.until(
+                    "a connection",
+                    () -> old.status().nodes().getFirst().report().isPresent());
+            succeed("init", "--single-member");
+            succeed("mset", "a", "new", "b", "1");
+            succeed("set", "b", "2");
+
+            assertThatThrownBy(() -> old.set("a", "late")).hasMessageContaining("belongs to cluster");
+        }
+        assertThat(succeed("get", "a")).contains("new");
+    }
+
+    @Test
+    void statusAndHealthNameAMemberThatHasLostItsDisk() {
+        start("disk", 0, 1, 2);
+        succeed("init");
+        succeed("health", "--all");
+        stop(0);
+        start("wiped", 0);
+        String[] status = {""};
+        Await.until("a finding on its links", () -> {
+            status[0] = succeed("status");
+            return status[0].contains("nodes 0 and 1") && isRefused("wiped", 0);
+        });
+        assertThat(status[0]).doesNotContain("firewalls").contains("node 0 is refused");
+
+        stop(2);
+        Await.until("the leader to step down", () -> succeed("status").contains("no majority"));
+        assertThat(kv(Duration.ofSeconds(3), "health").err())
+                .contains("no majority", "discard no data")
+                .doesNotContain("tenure recover");
+    }
+
+    private KvRun initAt(String addresses) {
+        try (TenureClient client =
+                TenureClient.connect(ClientOptions.of(addresses).withTimeout(Duration.ofSeconds(3)))) {
+            return KvRun.of(client, "init", "--single-member");
+        }
+    }
+
+    private void assertOneFoundingId(String disk) {
+        Await.until("all nodes to store one founding ID", () -> {
+            List<Long> ids = IntStream.range(0, members)
+                    .mapToObj(id -> new FoundingFile(
+                                    new FileDisk(), settings(disk, id).nodeFolder())
+                            .read()
+                            .id())
+                    .distinct()
+                    .toList();
+            return ids.size() == 1 && ids.getFirst() != 0;
+        });
     }
 
     @Test
@@ -184,7 +305,7 @@ final class InitTest {
                     0,
                     TenureNode.start(
                             Settings.parse(directory.resolve("node.yaml").toString(), text)));
-            log.await("--cert certs/root.pem");
+            log.await(WAITS);
         }
 
         assertThat(kv(Await.TIMEOUT, "init").exitCode()).isEqualTo(5);
@@ -210,7 +331,13 @@ final class InitTest {
     }
 
     private KvRun initAs(TlsFiles files) {
-        return kv(Await.TIMEOUT, "init", "--ca=" + files.ca(), "--cert=" + files.certificate(), "--key=" + files.key());
+        return kv(
+                Await.TIMEOUT,
+                "init",
+                "--single-member",
+                "--ca=" + files.ca(),
+                "--cert=" + files.certificate(),
+                "--key=" + files.key());
     }
 
     private boolean knowsBothPeers(String disk, int id) {

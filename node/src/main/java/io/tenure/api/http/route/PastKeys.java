@@ -145,7 +145,7 @@ record PastKeys(Request request, HistoryCalls history) {
             }
             json.writeEndArray();
             json.writeNumberProperty("at", scan.getRevision());
-            json.writeStringProperty("position", PositionToken.of(scan.getRevision()));
+            json.writeStringProperty("position", PositionToken.of(scan.getRevision(), history.foundingIdToIssue()));
             if (page.hasRest()) {
                 ByteString bound = scan.getReverse()
                         ? page.getRest().getEnd()

@@ -7,6 +7,7 @@ import io.tenure.api.http.connection.Response;
 import io.tenure.client.logic.value.Result;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.security.Caller;
 import io.tenure.security.SessionIds;
@@ -62,7 +63,8 @@ final class SessionGate {
             throw HttpException.of(HttpResponseStatus.FORBIDDEN, NOT_OWNED + "; get your own from POST /sessions");
         }
         // Even a follower reports such a session as expired, and the forwarder would then take it for the leader.
-        if (id.birthIndex() < gateway.clusterIdentity().restoredAt()) {
+        if (id.birthIndex() < gateway.clusterIdentity().restoredAt()
+                || ClusterIdentity.areDifferent(id.foundingId(), gateway.foundingId())) {
             throw forgotten(true);
         }
         return write.get().thenApply(SessionGate::unlessForgotten);

@@ -12,8 +12,10 @@ final class SessionsTest {
         SessionOpened ofNode = SessionOpened.newBuilder()
                 .setSession(SessionIds.of(SessionIds.NO_USER, 3, 1))
                 .build();
-        assertThat(Sessions.opened(ofNode, 7, "test").status().code()).isEqualTo(503);
-        assertThat(Sessions.opened(ofNode, SessionIds.NO_USER, "test").status().code())
+        assertThat(Sessions.opened(ofNode, 7, "test", 0).status().code()).isEqualTo(503);
+        assertThat(Sessions.opened(ofNode, SessionIds.NO_USER, "test", 0)
+                        .status()
+                        .code())
                 .isEqualTo(200);
     }
 }
