@@ -338,6 +338,46 @@ describe("an open cluster", () => {
     }, CONFLICT);
   });
 
+  test("a longer TTL from another user is a conflict for Change TTL and Delete", async () => {
+    const expire = (ttlMillis) => cluster.transact({ op: "expire", key: "ttl/longer", ttlMillis });
+    await cluster.set("ttl/longer", "v", { ttlMillis: 600_000 });
+    await atKeys({ key: "ttl/longer" }, async (page) => {
+      await click(page, "Change TTL");
+      await dialog(page).getByLabel("TTL").fill("5m");
+      await expire(30 * 86_400_000);
+      await click(dialog(page), "Save");
+      await sees(dialog(page).getByRole("alert"), /now has a TTL of (29|30) days/);
+      await acceptConflict(page);
+      await confirm(page, "Change anyway");
+      await sees(details(page), /^4 min/);
+
+      await click(page, "Delete");
+      await expire(360_000);
+      await click(dialog(page), "Delete");
+      await sees(dialog(page).getByRole("alert"), "Conflict");
+      assert.equal(await valueOf("ttl/longer"), "v");
+    }, CONFLICT);
+  });
+
+  test("Edit warns that a registration will be written back, and its renewals are no conflict", async () => {
+    const keep = (ttlMillis) => cluster.transact({ op: "expire", key: "services/a", ttlMillis, keep: true });
+    await cluster.set("services/a", "host:1", { ttlMillis: 600_000 });
+    await atKeys({ key: "services/a" }, async (page) => {
+      await click(page, "Edit");
+      await sees(dialog(page), /If kv register holds this key, it will write its own value back/);
+      await click(dialog(page), "Cancel");
+      await keep(40_000);
+      await sees(details(page), /^(3\d|40)(\.\d)? s/);
+      await click(page, "Edit");
+      await sees(dialog(page).getByRole("alert"), "will write its own value back");
+      await click(dialog(page), "Cancel");
+
+      await click(page, "Delete");
+      await keep(60_000);
+      await confirm(page, "Delete");
+    }, CONFLICT);
+  });
+
   test("a key keeps its etcd lease through an edit and a restore, while its holder keeps renewing it", async () => {
     await withRenewedLease(async ({ id, put, awaitRenewal }) => {
       await put("elect/a", "first");
@@ -415,6 +455,30 @@ describe("an open cluster", () => {
       await sees(newest, "Deleted");
       assert.equal(await details(page).getByRole("article").count(), 4);
     }, CONFLICT);
+  });
+
+  test("the history of an absent key shows a write that came and went between two polls", async () => {
+    await atKeys({ key: "follow/brief" }, async (page) => {
+      await click(page, "History");
+      await sees(details(page), "No change of this key was found");
+      const resume = Promise.withResolvers();
+      await page.route(/\/keys\?/, (route) => resume.promise.then(() => route.continue()));
+      await cluster.set("follow/brief", "for a moment");
+      await cluster.transact({ op: "delete", key: "follow/brief" });
+      resume.resolve();
+      await sees(details(page), "for a moment");
+    }, CONFLICT);
+  });
+
+  test("a comparison shows invisible characters", async () => {
+    await cluster.set("invisible/a", "a b\nc d\ne\n        f\n\u00e9");
+    await cluster.set("invisible/a", "a\u200b b\nc\u00a0d\ne \n\tf\ne\u0301");
+    await atKeys({ key: "invisible/a" }, async (page) => {
+      await click(page, "History");
+      await click(details(page).getByRole("article").first(), "Compare");
+      await page.locator("ins").first().waitFor();
+      assert.deepEqual(await page.locator("ins").allTextContents(), ["a\\xe2\\x80\\x8b b", "c\\xc2\\xa0d", "e\\x20", "␉\tf", "e\\xcc\\x81"]);
+    });
   });
 
   test("a comparison shows a change of line endings, also in JSON", async () => {

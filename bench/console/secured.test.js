@@ -104,6 +104,21 @@ describe("a secured cluster", () => {
     });
   });
 
+  test("the next user does not get the address of the previous one", async () => {
+    const leaving = await cluster.addUser("leaving", "--read", "vault/");
+    for (const [token, leave] of [[tokens.ops, (page) => click(page, "Sign out")], [leaving, () => cluster.kv("user", "remove", "leaving")]]) {
+      await at("keys?prefix=vault/&key=vault/plan", async (page) => {
+        await signIn(page, token);
+        await sees(page, "secret");
+        await leave(page);
+        await page.getByLabel("Token").waitFor();
+        assert.doesNotMatch(page.url(), /vault/);
+        await signIn(page, tokens.writer);
+        await page.getByRole("link", { name: "app/name" }).waitFor();
+      }, /status of 40[13]|ERR_CONNECTION|ERR_EMPTY_RESPONSE/);
+    }
+  });
+
   test("without TLS, the page asks for no token", async () => {
     await withPage(browser, cluster.url(0).replace("https", "http"), async (page) => {
       await sees(page, "must not be sent without TLS");

@@ -25,6 +25,8 @@ function App() {
   const [signedOut, setSignedOut] = useState(/** @type {{message?: string} | undefined} */ (undefined));
   /** @param {string} [message] */
   function signOut(message) {
+    // The address can name a key that the next user may not see. A link that was opened without a token stays.
+    if (hasToken()) history.replaceState(null, "", "#/");
     forgetToken();
     setSignedOut((old) => old ?? { message });
   }

@@ -41,7 +41,7 @@ export function Shell({ identity, onSignOut }) {
   const me = identity.data;
   const place = usePlace();
   const allowed = VIEWS.filter((view) => view.isAllowed(me));
-  // The address may be left from another user. One who has only the keys has nowhere else to go.
+  // The address may come from another user. One who has only the keys has nowhere else to go.
   const view = allowed.length === 1 ? allowed[0] : (VIEWS.find(({ name }) => name === place.view) ?? allowed[0]);
   /** @type {import("./poll.js").Polled<Api.Cluster>} */
   const cluster = usePoll(me.monitor ? (signal) => get("/cluster", signal) : undefined, view?.name === "overview" ? 1000 : 2000, me.monitor);

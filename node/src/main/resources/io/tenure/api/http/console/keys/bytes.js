@@ -62,15 +62,19 @@ export function toEscaped(bytes, kept = "") {
   });
 }
 
+/** Escapes the letters that Unicode normally writes with other bytes. @param {string} text */
+const escapeUnusualLetters = (text) => text.replace(/([ -~]?)([^ -~]+)/g, (run, ascii, rest) => (run.normalize() === run ? run : ascii + escapeAll(fromText(rest))));
+
 /**
  * As `toEscaped`, for a key or prefix. It also escapes what would make two keys look alike: spaces at an end or in a
- * row, and letters that Unicode normally writes with other bytes.
+ * row, and unusual letters.
  * @param {Bytes} bytes
  */
-export const toName = (bytes) =>
-  toEscaped(bytes)
-    .replace(/ {2,}|^ | $/g, escapeAll)
-    .replace(/([ -~]?)([^ -~]+)/g, (run, ascii, rest) => (run.normalize() === run ? run : ascii + escapeAll(fromText(rest))));
+export const toName = (bytes) => escapeUnusualLetters(toEscaped(bytes).replace(/ {2,}|^ | $/g, escapeAll));
+
+/** Shows everything that can tell two lines apart, and leaves their indentation readable. @param {string} line */
+export const revealed = (line) =>
+  escapeUnusualLetters(toEscaped(fromText(line), "\t\r").replace(/ (?=\r?$)/, escapeAll)).replaceAll("\r", "␍").replaceAll("\t", "␉\t");
 
 /** @param {string} text @returns {Bytes} */
 export const fromEscaped = (text) =>

@@ -79,6 +79,16 @@ export const LeaseWarning = ({ state: { lease } }) =>
     The holder of the lease <code>${lease}</code> will no longer keep the key alive, and the key will not end with the lease. A lock or an election can then have two holders, or never get a new one.
   <//>`;
 
+/**
+ * Warns before a new value, if a program may hold the key. Only a short TTL shows that, and only after a renewal.
+ * @param {{state: Partial<KeyState>}} props
+ */
+export function HolderWarning({ state: { isKept, expiryTime, lease } }) {
+  if (!expiryTime || lease) return null;
+  const effect = html`If <code>kv register</code> holds this key, it will write its own value back. The holder of a lock loses it.`;
+  return isKept ? html`<${Notice} tone="warn" title="A program keeps renewing this key.">${effect}<//>` : html`<p class="hint">${effect}</p>`;
+}
+
 /** @param {ChangeProps} props */
 export function DeleteDialog(props) {
   const change = useCheckedChange(props.name, props);

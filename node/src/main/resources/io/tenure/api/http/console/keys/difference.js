@@ -1,6 +1,6 @@
 // Shows how two values differ. Their contents are always rendered as text, never as markup.
 import { html, useMemo } from "../libraries.js";
-import { hex } from "./bytes.js";
+import { hex, revealed } from "./bytes.js";
 import { indentJson } from "./json.js";
 import { compareLines } from "./lines.js";
 import { readable } from "./notations.js";
@@ -35,9 +35,9 @@ function excerpt(before, after) {
   return lines.flatMap((line, index) => (isShown[index] ? [line] : isShown[index - 1] === false ? [] : [{ ...line, text: "⋯" }]));
 }
 
-/** A carriage return is invisible, but can be all that has changed. @param {import("./lines.js").Line} line */
+/** An invisible character can be all that has changed. @param {import("./lines.js").Line} line */
 function row({ kind, text }) {
-  const shown = text.replaceAll("\r", "␍");
+  const shown = revealed(text);
   return kind === "added" ? html`<ins>${shown}</ins>` : kind === "removed" ? html`<del>${shown}</del>` : html`<span>${shown}</span>`;
 }
 

@@ -3,7 +3,7 @@ import { html, useMemo, useState } from "../libraries.js";
 import { Notice } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
 import { fromArray, fromEscaped, toName } from "./bytes.js";
-import { Conflict, LeaseWarning, TtlField, useCheckedChange } from "./changes.js";
+import { Conflict, HolderWarning, LeaseWarning, TtlField, useCheckedChange } from "./changes.js";
 import { isJson, isObjectOrArray } from "./json.js";
 import { NOTATIONS, draftOf } from "./notations.js";
 import { parseTtl } from "./ttl.js";
@@ -51,6 +51,7 @@ export function Editor(props) {
       ${keepsTtl
         ? html`<p class="hint">${isSame ? "The value is unchanged, so there is nothing to save." : `Saving changes the revision, and keeps ${stored.lease ? "the etcd lease" : "any TTL"}.`}</p>`
         : html`<${TtlField} text=${typedTtl} onChange=${setTypedTtl} /><${LeaseWarning} state=${stored} />`}
+      <${HolderWarning} state=${stored} />
       ${breaksJson &&
       html`<label class="consent">
         <input type="checkbox" checked=${isConfirmed} onChange=${() => setConfirmed(isConfirmed ? undefined : draft)} />

@@ -3,7 +3,7 @@ import { Notice } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
 import { Loaded } from "../parts/loaded.js";
 import { usePoll } from "../poll.js";
-import { Conflict, TtlField, useCheckedChange } from "./changes.js";
+import { Conflict, HolderWarning, TtlField, useCheckedChange } from "./changes.js";
 import { Difference } from "./difference.js";
 import { keyLoader, readFullValue } from "./store.js";
 import { parseTtl } from "./ttl.js";
@@ -19,7 +19,8 @@ export function RestoreDialog(props) {
   const change = useCheckedChange(name, { ...props, seen: loaded.data?.seen ?? {} });
   const [ttlText, setTtlText] = useState("");
   const { millis, problem } = parseTtl(ttlText);
-  const { version: current, lease } = change.conflict ?? loaded.data?.seen ?? {};
+  const stored = change.conflict ?? loaded.data?.seen ?? {};
+  const { version: current, lease } = /** @type {Partial<import("./store.js").KeyState>} */ (stored);
   const kept = lease ? "its etcd lease" : "its TTL, if it has one";
   const ttl = current ? { keepTtl: true } : { ttlMillis: millis || undefined };
 
@@ -27,6 +28,7 @@ export function RestoreDialog(props) {
   const effect = ({ value }) => html`
     <p class="hint">${current ? `The current value changes as follows. The key keeps ${kept}.` : "The key is created again with this value."}</p>
     <${Difference} before=${current?.value} after=${value} />
+    <${HolderWarning} state=${stored} />
     ${!current && past.hasTtl && html`<${Notice} tone="warn" title=${`This version had ${past.lease ? "an etcd lease" : "a TTL"}.`}>Type a TTL if the key should expire again.<//>`}
     ${!current && html`<${TtlField} text=${ttlText} onChange=${setTtlText} />`}
   `;

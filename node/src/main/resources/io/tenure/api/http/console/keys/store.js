@@ -17,8 +17,9 @@ import { fromJson, toUrl } from "./bytes.js";
  *   this page and all later pages.
  */
 /**
- * @typedef {{version?: Version, revision: number, ttlMillis?: number | null, expiryTime?: number, lease?: string}}
- *   KeyState An absent key has no version.
+ * @typedef {{version?: Version, revision: number, ttlMillis?: number | null, expiryTime?: number, lease?: string,
+ *   isKept?: boolean, firstTtlMillis?: number | null}} KeyState An absent key has no version. `firstTtlMillis` is what
+ *   remained when this expiry time was first seen.
  */
 
 /** Each of these characters ends the name of a folder. */
@@ -47,6 +48,15 @@ const PREVIEWS_MILLIS_MAX = 1000;
 /** A history that has followed more changes starts again with the newest ones. */
 const FOLLOWED_CHANGES_MAX = 500;
 
+/** The history of an absent key rests this many times as long as its last search took. */
+const SEARCH_REST_FACTOR = 10;
+
+/** A renewal may have come this long before the load that first saw it. */
+const RENEWAL_AGE_MILLIS_MAX = 2 * RELOAD_MILLIS;
+
+/** After so many renewals in a row, the holder would replace any other TTL anyway, so a change stops checking it. */
+const RENEWALS_MAX = 3;
+
 /** All keys can have this revision until old data is converted, so it says nothing about changes. */
 export const NO_REVISION = -1;
 
@@ -68,7 +78,7 @@ async function scan(parameters, signal) {
     valueBytes: each.valueBytes ?? 0,
   }));
   const folders = (page.prefixes ?? []).map((each) => ({ key: fromJson(each.prefix, each.prefixBase64), keyCount: each.count }));
-  return { entries, folders, count: page.count ?? 0, hasMore: page.next !== undefined };
+  return { entries, folders, count: page.count ?? 0, hasMore: page.next !== undefined, position: page.position };
 }
 
 /** @param {Listing} listing */
@@ -86,6 +96,9 @@ const keyAfter = (row) => ("revision" in row ? `${row.key}\0` : row.key.slice(0,
  * @param {AbortSignal} [signal]
  */
 const readVersion = async (key, signal) => (await scan({ start: key, end: `${key}\0` }, signal)).entries[0];
+
+/** @param {Bytes} key @param {AbortSignal} [signal] */
+const scanWithoutValue = (key, signal) => scan({ start: key, end: `${key}\0`, keysOnly: "true" }, signal);
 
 /**
  * Returns nothing if the key is absent.
@@ -154,6 +167,8 @@ export function keyLoader(key) {
   /** @type {Version | undefined} */
   let version;
   let nextValueAt = 0;
+  /** @type {Pick<KeyState, "expiryTime" | "isKept" | "firstTtlMillis">} */
+  let expiry = {};
   return async (signal) => {
     const state = await readTtl(key, signal);
     if (!state) {
@@ -162,7 +177,11 @@ export function keyLoader(key) {
       version = await readVersion(key, signal);
       nextValueAt = performance.now() + (version?.value.length ?? 0) / VALUE_BYTES_PER_MILLI;
     }
-    return { version, revision: state?.revision ?? 0, ttlMillis: state?.ttlMillis, expiryTime: state?.expiryTime, lease: state?.lease };
+    if (state?.expiryTime !== expiry.expiryTime) {
+      const isKept = Boolean(state?.expiryTime && !state.lease && (await scanWithoutValue(key, signal)).entries[0]?.isKept);
+      expiry = { expiryTime: state?.expiryTime, isKept, firstTtlMillis: state?.ttlMillis };
+    }
+    return { version, revision: state?.revision ?? 0, ttlMillis: state?.ttlMillis, lease: state?.lease, ...expiry };
   };
 }
 
@@ -181,7 +200,7 @@ const joined = (newer, older) => ({ ...older, changes: [...newer.changes, ...old
 
 /**
  * Returns a function that loads the history of a key. The node must search its files for that, so the function asks
- * only after the key has changed, or if `before` is where the search has stopped, to add the next older page.
+ * only after the key may have changed, or if `before` is where the search has stopped, to add the next older page.
  * @param {Bytes} key @param {boolean} hidesTtls
  * @returns {(before: number | undefined, signal: AbortSignal) => Promise<Api.History>}
  */
@@ -189,15 +208,23 @@ export function historyLoader(key, hidesTtls) {
   /** @type {Api.History | undefined} */
   let known;
   let knownState = "";
+  let knownPosition = "";
+  let nextSearchAt = 0;
   return async (before, signal) => {
-    const [entry] = (await scan({ start: key, end: `${key}\0`, keysOnly: "true" }, signal)).entries;
+    const { entries: [entry], position } = await scanWithoutValue(key, signal);
     // The expiry time of a kept key moves all the time, without any change in its history.
     const state = `${entry?.revision} ${hidesTtls || entry?.isKept || entry?.expiryTime}`;
-    if (!known || state !== knownState) {
+    // An absent key shows no trace of a write that came and went, so any write in the cluster may have been one.
+    if (!known || state !== knownState || (!entry && position !== knownPosition && performance.now() >= nextSearchAt)) {
+      const startedAt = performance.now();
       const latest = await readHistory(key, hidesTtls, undefined, signal);
+      nextSearchAt = performance.now() + SEARCH_REST_FACTOR * (performance.now() - startedAt);
       const overlaps = known && latest.next && known.searchedFrom < latest.searchedFrom && known.changes.some(({ revision }) => revision >= latest.searchedFrom);
-      known = known && overlaps && known.changes.length < FOLLOWED_CHANGES_MAX ? joined(latest, known) : latest;
+      if (!known || state !== knownState || latest.changes.length > 0) {
+        known = known && overlaps && known.changes.length < FOLLOWED_CHANGES_MAX ? joined(latest, known) : latest;
+      }
       knownState = state;
+      knownPosition = position;
     }
     if (known.next && known.searchedFrom === before) known = joined(known, await readHistory(key, hidesTtls, before, signal));
     return known;
@@ -219,19 +246,31 @@ export async function readFullValue(key, { revision, value, valueBase64, truncat
 }
 
 /**
+ * Whether the key has only been renewed: its holder keeps it, or the TTL that the user saw has started again since.
+ * @param {Partial<KeyState>} seen @param {KeyState} found
+ */
+function isRenewal(seen, found) {
+  if (!seen.expiryTime || !found.expiryTime || found.expiryTime <= seen.expiryTime || found.revision !== seen.version?.revision) return false;
+  const ttlMillis = seen.firstTtlMillis ?? 0;
+  const seenAt = seen.expiryTime - (seen.ttlMillis ?? 0);
+  return found.isKept || (found.expiryTime >= seenAt + ttlMillis && (found.ttlMillis ?? 0) <= ttlMillis + RENEWAL_AGE_MILLIS_MAX);
+}
+
+/**
  * Runs one step if the key is still as the user saw it.
  * @param {Bytes} key
  * @param {Partial<KeyState>} seen without a version, the key must be absent
  * @param {Api.Step} step without its key
  * @returns {Promise<KeyState | undefined>} the key's state after a conflict, or nothing if the step has run
  */
-export async function changeKey(key, { version, expiryTime, lease }, step) {
+export async function changeKey(key, seen, step, renewals = 0) {
+  const { version, expiryTime, lease } = seen;
   const keyBase64 = btoa(key);
   /** @type {Api.Condition[]} */
   const conditions = [!version ? { exists: false } : version.revision === NO_REVISION ? { valueBase64: btoa(version.value) } : { revision: version.revision }];
   // A change of the TTL keeps the revision, so a step that replaces or ends the TTL needs a second condition. A key
   // cannot lose a lease without a new revision.
-  const checksTtl = expiryTime !== undefined && !step.keepTtl && !lease;
+  const checksTtl = expiryTime !== undefined && !step.keepTtl && !lease && renewals < RENEWALS_MAX;
   if (checksTtl) conditions.push({ expiryTime });
   try {
     await post(`/txn${await attribution()}`, { conditions: conditions.map((each) => ({ keyBase64, ...each })), steps: [{ keyBase64, ...step }] });
@@ -239,8 +278,8 @@ export async function changeKey(key, { version, expiryTime, lease }, step) {
   } catch (error) {
     if (!hasStatus(error, 409)) throw error;
     const found = await keyLoader(key)();
-    const isRenewed = checksTtl && expiryTime > 0 && found.revision === version?.revision && (found.expiryTime ?? 0) > expiryTime;
-    return isRenewed ? changeKey(key, { version }, step) : found;
+    if (!checksTtl || !isRenewal(seen, found)) return found;
+    return changeKey(key, { ...seen, expiryTime: found.expiryTime, ttlMillis: found.ttlMillis }, step, renewals + 1);
   }
 }
 
