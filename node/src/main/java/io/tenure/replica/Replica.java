@@ -220,6 +220,7 @@ public final class Replica {
                         store(),
                         hashing::hashAt,
                         checkFindings,
+                        storage.journal.copyMark(),
                         dependencies.clock().nanoTime()));
     }
 

@@ -165,13 +165,30 @@ public final class TenureNode implements NodeProcess {
     /** Opens the replica. A repair, or waiting for disk space, continues after this has returned. */
     private void begin() {
         try {
-            next().open();
+            next();
+            resumeRejoin();
+            host.open();
             fullDiskLoggedNanos = null;
         } catch (CorruptionException e) {
             repair(e);
         } catch (StorageException e) {
             retryIfDiskFull(e, this::begin);
         }
+    }
+
+    private void resumeRejoin() {
+        if (Rejoin.resume(
+                new FileDisk(),
+                settings.nodeFolder(),
+                identity(),
+                SettingsTiming.LEASE_MILLIS_MAX,
+                new SecureRandom())) {
+            LOGGER.warn("node {} was interrupted while it moved its files aside, and now rejoins", settings.nodeId());
+        }
+    }
+
+    private DirectoryIdentity identity() {
+        return new DirectoryIdentity(settings.clusterId(), settings.nodeId());
     }
 
     private ReplicaHost next() {
@@ -200,13 +217,12 @@ public final class TenureNode implements NodeProcess {
             return; // The disk has also failed, so the node stops.
         }
         next();
-        DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
         String old;
         try {
             old = Rejoin.begin(
                     new FileDisk(),
                     settings.nodeFolder(),
-                    identity,
+                    identity(),
                     SettingsTiming.LEASE_MILLIS_MAX,
                     new SecureRandom());
         } catch (StorageException e) {

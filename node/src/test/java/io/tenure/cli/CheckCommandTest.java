@@ -1,10 +1,17 @@
 package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.client.ReadMode;
 import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.wal.Rejoin;
 import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +75,72 @@ final class CheckCommandTest {
                     Files::exists);
             awaitRejoin(cluster, node);
             assertThat(client.get("key", ReadMode.QUORUM)).contains("right");
+        }
+    }
+
+    @Test
+    void aMemberThatLostPowerBetweenTheRenamesOfItsRejoinContinues() throws Exception {
+        try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 3, "")) {
+            int node = stopNodeWithSnapshot(cluster);
+            alter(cluster.directory(node).resolve("snapshot.txt"));
+            Disk failing = new ForwardingDisk(new FileDisk()) {
+                @Override
+                public void rename(String from, String to) throws IOException {
+                    if (from.endsWith(".new")) {
+                        throw new IOException("the power fails");
+                    }
+                    super.rename(from, to);
+                }
+            };
+            String path = cluster.directory(node).toString();
+            DirectoryIdentity identity =
+                    new MetadataFiles(failing, path).read().identity().plain();
+            assertThatThrownBy(() -> Rejoin.begin(failing, path, identity, 1_000, new Random()))
+                    .hasMessageContaining("the power fails");
+
+            cluster.start(node);
+
+            assertThat(cluster.directory(node).resolve("metadata.txt"))
+                    .content()
+                    .contains("rejoining true");
+            awaitRejoin(cluster, node);
+        }
+    }
+
+    @Test
+    void theCopyOfAWrongLeaderIsNamedAndOutvotesNobody() throws Exception {
+        String settings = """
+                check: {everyMillis: 0}
+                limits: {segmentBytes: 4KiB}
+                snapshots: {everyLogBytes: 4KiB, keepLogBytes: 0}
+                history: {bytesMax: 0}""";
+        try (ClusterWithPorts cluster = ClusterWithPorts.steady(directory, 3, settings)) {
+            TenureClient client = cluster.client();
+            int wrong = stopNodeWithSnapshot(cluster);
+            alter(cluster.directory(wrong).resolve("snapshot.txt"));
+            cluster.start(wrong);
+            Await.until(
+                    "it leads",
+                    () -> KvRun.of(client, "transfer", Integer.toString(wrong)).exitCode() == 0);
+            int copy = (wrong + 1) % 3;
+            cluster.stop(copy);
+            Await.until("the leader has compacted its log", () -> {
+                client.set("other", "v".repeat(1000));
+                String metadata = Files.readString(cluster.directory(wrong).resolve("metadata.txt"));
+                return metadata.matches("(?s).*\\nlogStart \\d{2,} .*");
+            });
+            cluster.start(copy);
+            Await.until(
+                    "all are compared", () -> !KvRun.of(client, "check").out().contains("not checked"));
+
+            KvRun check = KvRun.of(client, "check");
+
+            assertThat(check.exitCode()).isEqualTo(6);
+            assertThat(check.out())
+                    .containsPattern("(?m)^" + copy + " .*a copy")
+                    .containsOnlyOnce("a copy");
+            assertThat(check.err()).contains("Discard no data");
+            assertThat(KvRun.of(client, "check", "-o", "json").out()).containsOnlyOnce("a copy");
         }
     }
 

@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.MemberCheck;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
@@ -27,6 +28,7 @@ import io.tenure.security.Identity;
 import io.tenure.security.TestUsers;
 import io.tenure.storage.format.MetadataFiles;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The consistency check on three whole replicas, in a fixed order of events. */
 final class ConsistencyCheckTest {
+    private static final String SMALL_LOG = """
+            limits: {segmentBytes: 4KiB}
+            snapshots: {everyLogBytes: 4KiB, keepLogBytes: 0}
+            history: {bytesMax: 0}""";
+
     private final ClusterInMemory cluster = new ClusterInMemory();
     private int leader;
     private int follower;
@@ -123,6 +130,7 @@ final class ConsistencyCheckTest {
         cluster.start(settings(third, 0));
         cluster.passMillis(60_000);
         assertThat(cluster.node(third).raftMeter().isRejoining()).isFalse();
+        restart(third, 0);
         alter(follower);
 
         assertThat(check().getUndecided()).isTrue();
@@ -133,6 +141,94 @@ final class ConsistencyCheckTest {
         alter(follower);
         check();
         assertThat(cluster.node(follower).outvoted()).isDone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCopyOfAWrongLeaderDoesNotOutvoteTheRightMember(boolean restarts) {
+        start(0);
+        int third = 3 - leader - follower;
+        cluster.stop(third);
+        alter(leader);
+        compactLog();
+        cluster.start(settings(third, 0));
+        cluster.settle();
+        if (restarts) {
+            restart(third, 0);
+        }
+        assertThat(cluster.node(third).store().get("k")).isEqualTo("7");
+
+        for (int round = 0; round < 2; round++) {
+            CheckResult result = check();
+            assertThat(result.getUndecided()).isTrue();
+            assertThat(result.getMembers(third).getHash().getIsCopy()).isTrue();
+        }
+        assertThat(cluster.node(follower).outvoted()).isNotDone();
+    }
+
+    @Test
+    void aCopyThatAsksForACheckIsAWitnessAgainAlsoAfterARestart() {
+        start(3_600_000);
+        cluster.passMillis(10_000);
+        installSnapshotOn(follower);
+        assertThat(isMarked(follower)).isTrue();
+
+        cluster.passMillis(10_000);
+        assertThat(isMarked(follower)).isFalse();
+        restart(follower, 3_600_000);
+        alter(3 - leader - follower);
+
+        assertThat(ids(check(), MemberCheck.State.DIFFERENT)).containsExactly(3 - leader - follower);
+    }
+
+    @Test
+    void aCheckThatLacksAMemberConfirmsNoCopy() {
+        start(0);
+        installSnapshotOn(follower);
+        cluster.stop(3 - leader - follower);
+
+        assertThat(ids(check(), MemberCheck.State.EQUAL)).contains(follower);
+
+        assertThat(check().getMembers(follower).getHash().getIsCopy()).isTrue();
+    }
+
+    @Test
+    void aCopyAsksForAnotherCheckOnceTheDeadMemberIsRemoved() {
+        start(3_600_000);
+        installSnapshotOn(follower);
+        int dead = 3 - leader - follower;
+        cluster.stop(dead);
+        cluster.passMillis(30_000);
+        assertThat(isMarked(follower)).isTrue();
+
+        cluster.ask(ClientRequest.newBuilder()
+                .setMembers(MembersRequest.newBuilder()
+                        .setBasedOn(
+                                cluster.ask(ClientRequest.newBuilder().setMembers(MembersRequest.getDefaultInstance()))
+                                        .getMembers()
+                                        .getConfigurationIndex())
+                        .addRemove(dead)
+                        .setAllowFewVoters(true)));
+        cluster.passMillis(10_000);
+
+        assertThat(cluster.node(leader).raft().configuration().ids()).hasSize(2);
+        assertThat(isMarked(follower)).isFalse();
+    }
+
+    @Test
+    void aLateResultDoesNotConfirmASnapshotThatCameAfterItsCheck() {
+        start(0);
+        List<PeerMessage> results = new ArrayList<>();
+        cluster.filter(
+                (from, to, message) -> to != follower || !is(message, CheckFrame::hasResult) || !results.add(message));
+        assertThat(ids(check(), MemberCheck.State.EQUAL)).containsExactly(0, 1, 2);
+        installSnapshotOn(follower);
+
+        cluster.receive(leader, follower, results.getFirst());
+        cluster.passMillis(2_000);
+
+        assertThat(findings(follower).checks()).isOne();
+        assertThat(isMarked(follower)).isTrue();
     }
 
     @Test
@@ -249,11 +345,44 @@ final class ConsistencyCheckTest {
     }
 
     private static Settings settings(int id, int everyMillis) {
-        return ClusterInMemory.settings(id, "check: {everyMillis: " + everyMillis + "}");
+        return ClusterInMemory.settings(id, "check: {everyMillis: " + everyMillis + "}\n" + SMALL_LOG);
+    }
+
+    private void restart(int node, int everyMillis) {
+        cluster.stop(node);
+        cluster.start(settings(node, everyMillis));
+        cluster.settle();
+    }
+
+    /** Lets a running follower fall behind the leader's log, without losing its heartbeats. */
+    private void installSnapshotOn(int node) {
+        cluster.filter((from, to, message) -> to != node
+                || (message instanceof Message.AppendEntry append
+                        && append.entries().isEmpty()));
+        compactLog();
+        cluster.filter((from, to, message) -> true);
+        cluster.settle();
+    }
+
+    /** Writes another key until the leader's log lacks all entries that it has now. */
+    private void compactLog() {
+        long next = cluster.node(leader).raft().log().lastIndex() + 1;
+        while (cluster.node(leader).raft().log().base().index() <= next) {
+            increment("other");
+            cluster.passMillis(5);
+        }
+    }
+
+    private boolean isMarked(int node) {
+        return cluster.disk(node).exists(settings(node, 0).nodeFolder() + "/copied-from-peer");
     }
 
     /** Returns the index of the write. */
     private long increment() {
+        return increment("k");
+    }
+
+    private long increment(String key) {
         ClientRequest.Builder request = ClientRequest.newBuilder()
                 .setTransaction(TransactionRequest.newBuilder()
                         .setSession(session.getSession())
@@ -261,7 +390,7 @@ final class ConsistencyCheckTest {
                         .setNumber(++writes)
                         .addSteps(KeyStep.newBuilder()
                                 .setKind(StepKind.ADD)
-                                .setKey(ByteString.copyFromUtf8("k"))
+                                .setKey(ByteString.copyFromUtf8(key))
                                 .setAmount(1)));
         ClientReply reply = cluster.ask(request);
         while (reply.getOutcome() == Outcome.BUSY) {

@@ -20,6 +20,7 @@ import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.model.ApplyBatch;
+import io.tenure.model.CopyMark;
 import io.tenure.model.request.Reply;
 import io.tenure.model.request.Response;
 import io.tenure.model.snapshot.ClusterState;
@@ -446,6 +447,7 @@ final class RaftAgentTest {
                                 store,
                                 index -> new HashJob(index, job -> false),
                                 new CheckFindings(0, clock::get),
+                                new CopyMark(),
                                 0)),
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
                 new LeaderPlacement(settings, new PlacementState(), queues.sender()),

@@ -52,7 +52,10 @@ public final class CheckTable {
                             String.valueOf(data.keys()),
                             String.valueOf(data.expiringKeys()),
                             data.hash(),
-                            report.isUndecided() ? "group " + data.group() : ""))
+                            report.isUndecided()
+                                    ? "group " + data.group()
+                                            + (member.reason().isEmpty() ? "" : "; " + member.reason())
+                                    : ""))
                     .orElse(List.of(id, result, "-", "-", "-", member.reason())));
         }
         return rows;
@@ -74,7 +77,8 @@ public final class CheckTable {
                 json.writeStringProperty("hash", data.hash());
                 json.writeNumberProperty("keys", data.keys());
                 json.writeNumberProperty("expiringKeys", data.expiringKeys());
-            } else {
+            }
+            if (!member.reason().isEmpty()) {
                 json.writeStringProperty("reason", member.reason());
             }
             json.writeEndObject();

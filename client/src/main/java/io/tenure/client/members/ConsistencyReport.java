@@ -34,7 +34,7 @@ public record ConsistencyReport(long index, int leader, boolean isUndecided, Lis
      * @param id the node's ID
      * @param state what the check has found
      * @param data a summary of its data, or empty if it was not checked
-     * @param reason why it was not checked, or an empty string
+     * @param reason why it was not checked, or why it does not count in an undecided check; otherwise an empty string
      */
     public record Node(int id, State state, Optional<Data> data, String reason) {}
 

@@ -4,6 +4,7 @@ import io.tenure.cluster.CheckMessage;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.HashJob;
+import io.tenure.model.CopyMark;
 import io.tenure.model.StoreReader;
 import io.tenure.model.request.Response;
 import io.tenure.protocol.proto.CheckFrame;
@@ -28,12 +29,14 @@ import java.util.function.LongFunction;
 public final class ConsistencyCheck {
     private static final long POLL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     /**
-     * The most checks that a node requests after startup. Without a limit, a node that cannot hash its data would keep
-     * all others hashing.
+     * The most checks that a node requests after startup, or for a copy. Without a limit, a node that cannot hash its
+     * data would keep all others hashing.
      */
-    private static final int START_ATTEMPTS_MAX = 3;
+    private static final int ATTEMPTS_MAX = 3;
 
     private record Outgoing(int to, CheckFrame frame) {}
+
+    private record Copy(long index, List<Integer> members) {}
 
     private final int self;
     private final long everyNanos;
@@ -41,6 +44,7 @@ public final class ConsistencyCheck {
     private final StoreReader store;
     private final LongFunction<HashJob> hashAt;
     private final CheckFindings findings;
+    private final CopyMark copyMark;
     private final List<Outgoing> outbox = new ArrayList<>();
 
     private final CompletableFuture<Long> outvoted = new CompletableFuture<>();
@@ -50,13 +54,13 @@ public final class ConsistencyCheck {
 
     private boolean isOutvoted;
 
-    /** Whether this member has rejoined, so that its data only repeats that of some leader. */
-    private boolean isCopy;
+    /** The copy for which this member has last asked for a check, and the members at that time. */
+    private Copy askedFor;
 
     private long now;
     private long polledNanos;
     private long checkedNanos;
-    private int startAttemptsLeft;
+    private int attemptsLeft;
     /** The term to which {@link #jobNumber} and {@link #resultNumber} belong. */
     private long term = -1;
 
@@ -76,6 +80,7 @@ public final class ConsistencyCheck {
             StoreReader store,
             LongFunction<HashJob> hashAt,
             CheckFindings findings,
+            CopyMark copyMark,
             long startNanos) {
         this.self = settings.nodeId();
         this.everyNanos = TimeUnit.MILLISECONDS.toNanos(settings.check().everyMillis());
@@ -83,11 +88,11 @@ public final class ConsistencyCheck {
         this.store = store;
         this.hashAt = hashAt;
         this.findings = findings;
-        isCopy = raft.isRejoining();
+        this.copyMark = copyMark;
         now = startNanos;
         checkedNanos = startNanos;
         polledNanos = startNanos;
-        startAttemptsLeft = START_ATTEMPTS_MAX;
+        attemptsLeft = ATTEMPTS_MAX;
     }
 
     /** Serves {@code kv check}. This node must be the leader. */
@@ -183,7 +188,8 @@ public final class ConsistencyCheck {
     private void poll() {
         boolean isAutomatic = everyNanos > 0 && raft.configuration().ids().size() > 1;
         long appliedIndex = store.appliedIndex();
-        if (isAutomatic && startAttemptsLeft > 0 && raft.leader() != Raft.NO_LEADER && appliedIndex > 0) {
+        askAgainIfCopied();
+        if (isAutomatic && attemptsLeft > 0 && raft.leader() != Raft.NO_LEADER && appliedIndex > 0) {
             send(
                     raft.leader(),
                     CheckFrame.newBuilder()
@@ -193,6 +199,21 @@ public final class ConsistencyCheck {
         }
         if (coordinator != null) {
             coordinator.poll(isAutomatic && now - checkedNanos >= everyNanos);
+        }
+    }
+
+    /**
+     * Copies keep the others from outvoting a wrong member, so each asks for a check at once. It asks again after a
+     * change of members, because a dead member that it has replaced made the first check incomplete.
+     */
+    private void askAgainIfCopied() {
+        if (copyMark.isSet()) {
+            Copy copy = new Copy(
+                    copyMark.copiedIndex(), List.copyOf(raft.configuration().ids()));
+            if (!copy.equals(askedFor)) {
+                askedFor = copy;
+                attemptsLeft = ATTEMPTS_MAX;
+            }
         }
     }
 
@@ -216,7 +237,7 @@ public final class ConsistencyCheck {
         reported = job.state();
         StateHash.Builder hash = StateHash.newBuilder()
                 .setVersion(HashJob.VERSION)
-                .setIsCopy(isCopy)
+                .setIsCopy(copyMark.isSet() || raft.isRejoining())
                 .setState(
                         switch (reported) {
                             case WAITING -> StateHash.State.WAITING;
@@ -255,13 +276,14 @@ public final class ConsistencyCheck {
             isOutvoted = findings.members(MemberCheck.State.DIFFERENT).contains(self)
                     && !frame.getResult().getUndecided();
         }
-        isCopy &= raft.isRejoining()
-                || findings.members(MemberCheck.State.EQUAL).size()
-                        < frame.getResult().getMembersCount();
+        if (findings.members(MemberCheck.State.EQUAL).size()
+                == frame.getResult().getMembersCount()) {
+            copyMark.onAllEqual(frame.getResult().getIndex());
+        }
         if (!findings.members(MemberCheck.State.NOT_CHECKED).contains(self)) {
-            startAttemptsLeft = 0;
-        } else if (startAttemptsLeft > 0 && job.state() != HashJob.State.WAITING) {
-            startAttemptsLeft--;
+            attemptsLeft = 0;
+        } else if (attemptsLeft > 0 && job.state() != HashJob.State.WAITING) {
+            attemptsLeft--;
         }
     }
 

@@ -16,6 +16,7 @@ import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.PendingJoin;
 import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.Rejoin;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class Joiner {
     private static final Logger LOGGER = LoggerFactory.getLogger(Joiner.class);
 
-    private static final Pattern NODE_FOLDER = Pattern.compile("logs_node_(0|[1-9]\\d{0,3})");
+    private static final String NODE_FOLDER = "logs_node_(0|[1-9]\\d{0,3})";
 
     /** Without {@code --auto}, the command gives up if the node is not registered within this time. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -117,14 +118,10 @@ public final class Joiner {
     /** The ID of the node whose data directory these settings describe; empty if there is none. */
     public static OptionalInt existingId(Disk disk, NewNodeSettings file) throws IOException {
         String dataDir = file.provisional().dataDir();
-        List<Integer> ids = new ArrayList<>();
-        for (String name : disk.exists(dataDir) ? disk.list(dataDir) : List.<String>of()) {
-            Matcher folder = NODE_FOLDER.matcher(name);
-            if (folder.matches() && PendingJoin.isOfMember(disk, dataDir + '/' + name)) {
-                ids.add(Integer.valueOf(folder.group(1)));
-            }
+        List<Integer> ids = idsOfDirectories(disk, file, "");
+        if (ids.isEmpty()) {
+            ids = idsOfDirectories(disk, file, Rejoin.NEW); // The node's start finishes that rejoin.
         }
-        file.namedId().ifPresent(named -> ids.retainAll(List.of(named)));
         if (ids.size() > 1) {
             Collections.sort(ids);
             throw new JoinException(
@@ -133,6 +130,20 @@ public final class Joiner {
                     false);
         }
         return ids.stream().mapToInt(Integer::intValue).findAny();
+    }
+
+    private static List<Integer> idsOfDirectories(Disk disk, NewNodeSettings file, String suffix) throws IOException {
+        String dataDir = file.provisional().dataDir();
+        Pattern pattern = Pattern.compile(NODE_FOLDER + Pattern.quote(suffix));
+        List<Integer> ids = new ArrayList<>();
+        for (String name : disk.exists(dataDir) ? disk.list(dataDir) : List.<String>of()) {
+            Matcher folder = pattern.matcher(name);
+            if (folder.matches() && PendingJoin.isOfMember(disk, dataDir + '/' + name)) {
+                ids.add(Integer.valueOf(folder.group(1)));
+            }
+        }
+        file.namedId().ifPresent(named -> ids.retainAll(List.of(named)));
+        return ids;
     }
 
     private List<HostPort> otherAddresses() {

@@ -82,6 +82,9 @@ public final class LogDirectory {
     /** The marker file of an unfinished restore. No node may start from a directory that contains it. */
     private static final String RESTORE_UNFINISHED = "/restore-unfinished";
 
+    /** The marker file of data that came from a peer, and that no consistency check has confirmed. */
+    private static final String COPIED = "/copied-from-peer";
+
     private final Disk disk;
     private final String path;
 
@@ -349,6 +352,22 @@ public final class LogDirectory {
         if (hasUnfinishedRestore()) {
             throw new StorageException(path + " is incomplete, because \"tenure restore\" or \"tenure recover\" has not"
                     + " finished. Repeat that command, or delete the directory to start with no data");
+        }
+    }
+
+    /** Durably marks the data as a peer's copy. Call it before they become one. */
+    public void markAsCopy() throws IOException {
+        createFile(path + COPIED);
+    }
+
+    public boolean isMarkedAsCopy() throws IOException {
+        return disk.exists(path + COPIED);
+    }
+
+    /** It does not sync, because a mark that comes back only waits for another check. */
+    public void unmarkAsCopy() throws IOException {
+        if (isMarkedAsCopy()) {
+            disk.delete(path + COPIED);
         }
     }
 

@@ -538,6 +538,7 @@ public final class Repair implements AutoCloseable {
             }
             reached = term == last.term();
         }
+        directory.markAsCopy();
         if (reached) {
             snapshots.install();
         } else {

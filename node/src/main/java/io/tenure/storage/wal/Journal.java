@@ -2,6 +2,7 @@ package io.tenure.storage.wal;
 
 import io.tenure.cluster.FoundingClaims;
 import io.tenure.cluster.KnownPeer;
+import io.tenure.model.CopyMark;
 import io.tenure.model.snapshot.ReceivedSnapshot;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.Entry;
@@ -48,6 +49,8 @@ public final class Journal implements AutoCloseable {
     private final LogFiles log;
     private final SnapshotFiles snapshots;
     private final Backlog backlog;
+    private final CopyMark copyMark = new CopyMark();
+    private boolean hasCopyFile;
     private Metadata metadata;
     private boolean failed;
     private Optional<Retention> history = Optional.empty();
@@ -61,6 +64,9 @@ public final class Journal implements AutoCloseable {
         this.log = opened.log();
         this.snapshots = opened.snapshots();
         this.backlog = new Backlog(directory, log, limits.segmentBytes());
+        if (opened.isCopy()) {
+            onCopied(1); // Every check of this process sees the copied data.
+        }
     }
 
     /**
@@ -97,6 +103,27 @@ public final class Journal implements AutoCloseable {
     /** Returns the state found at startup. The Raft core takes ownership of its log. */
     public RecoveredState recovery() {
         return recovery;
+    }
+
+    /** Any thread may use it. */
+    public CopyMark copyMark() {
+        return copyMark;
+    }
+
+    private void onCopied(long index) {
+        hasCopyFile = true;
+        copyMark.onCopied(index);
+    }
+
+    /** Deletes the file of the {@link #copyMark} once a check has cleared that. */
+    void storeCopyMark() {
+        if (hasCopyFile && !copyMark.isSet()) {
+            writeUnlessFull("record a consistency check", () -> {
+                directory.unmarkAsCopy();
+                hasCopyFile = false;
+                return metadata;
+            });
+        }
     }
 
     /** From now on, keeps the files that compaction deletes. Call it before the log stage starts. */
@@ -545,6 +572,8 @@ public final class Journal implements AutoCloseable {
                 throw new IllegalStateException("installation of " + last + "; verified is " + snapshots.verified());
             }
             StorageFormat format = snapshots.verify().header().format();
+            directory.markAsCopy();
+            onCopied(last.index());
             metadata = metadataFiles.write(metadata.withInstall(last).withFormat(format));
             history.ifPresent(Retention::keepSnapshot);
             log.removePadding(); // The history may keep the active segment.

@@ -77,7 +77,8 @@ final class JournalRecovery {
             MetadataFiles metadataFiles,
             LogFiles log,
             SnapshotFiles snapshots,
-            RecoveredState recovery) {}
+            RecoveredState recovery,
+            boolean isCopy) {}
 
     JournalRecovery(
             Disk disk,
@@ -120,10 +121,19 @@ final class JournalRecovery {
                     + ", and the rest of the file is lost. It may contain acknowledged writes. Nothing was changed");
         }
         directory.createFiles();
+        if (metadata.hardState().rejoining()) {
+            directory.markAsCopy();
+        }
+        boolean isCopy = directory.isMarkedAsCopy();
         boot();
         LogFiles files = recoverTail();
         return new Opened(
-                metadata, metadataFiles, files, new SnapshotFiles(disk, directory, snapshot.last()), recovery());
+                metadata,
+                metadataFiles,
+                files,
+                new SnapshotFiles(disk, directory, snapshot.last()),
+                recovery(),
+                isCopy);
     }
 
     /**

@@ -208,6 +208,7 @@ public final class LogAgent implements Stage {
         snapshots.dropNeedless();
         repairSmallFiles();
         recordPeers();
+        journal.storeCopyMark();
         // If a group commit was blocked on a full disk, more writes may be queued behind it.
         boolean allTaken = !waited && taken < TURN_COUNT_MAX && group.isEmpty();
         settledIndex =
@@ -260,6 +261,7 @@ public final class LogAgent implements Stage {
                 }
                 journal.removePadding();
                 journal.recordTime(keys.timeFile(), keys.time().wanted());
+                journal.storeCopyMark();
                 journal.syncIndex();
                 // The recorded commit index must not cover entries that a blocked write will replace.
                 journal.recordCommit(group.isEmpty() ? commit : 0);

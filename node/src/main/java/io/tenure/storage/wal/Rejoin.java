@@ -17,12 +17,13 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
  * Resets a stopped node to an empty member that knows it has lost its votes, promises and acknowledgements
- * (docs/internals/lease.md, 7.2). The new data directory is created next to the old one, which is renamed and kept. A
- * crash leaves the old directory, the new one or none, and the reset can be repeated in each case.
+ * (docs/internals/lease.md, 7.2). The new data directory is created next to the old one, which is renamed and kept.
+ * After a crash, {@link #resume} finds a {@link RejoinMarker} in the old directory, or only the new one.
  *
  * <p>A directory stays in place if it is a mount point, a symbolic link, or in a parent that is not writable. Its
  * metadata is then marked as rejoining first, and its files are moved into a subdirectory.
@@ -30,7 +31,9 @@ import java.util.random.RandomGenerator;
 public final class Rejoin {
     private static final int COPY_BYTES = 64 << 10;
 
-    private static final String NEW = ".new";
+    /** The suffix of the new directory, until it replaces the old one. */
+    public static final String NEW = ".new";
+
     private static final String OLD = ".old-";
     private static final String OLD_INSIDE = "/old-";
 
@@ -65,7 +68,9 @@ public final class Rejoin {
                             + " is a symbolic link whose target does not exist. Nothing was changed. If a disk"
                             + " belongs there, mount it first: it may still have this node's data");
                 }
-                rejoin.makeNew(random);
+                if (!rejoin.hasNew()) {
+                    rejoin.makeNew(random);
+                }
                 rejoin.rename(directory + NEW, directory);
                 return null;
             }
@@ -81,30 +86,79 @@ public final class Rejoin {
         }
     }
 
-    private String replace(RandomGenerator random) throws IOException {
-        takeOver(new MetadataFiles(disk, directory).readIfValid());
-        if (disk.isLink(directory)) {
-            return replaceInside(random);
+    /** Finishes a {@link #begin} that was interrupted, and returns whether there was one. It throws as that does. */
+    public static boolean resume(
+            Disk disk, String directory, DirectoryIdentity identity, long leaseMillisMax, RandomGenerator random) {
+        try {
+            boolean isUnfinished = disk.exists(directory)
+                    ? RejoinMarker.find(disk, directory).isPresent()
+                    : new Rejoin(disk, directory, identity, leaseMillisMax).hasNew();
+            if (isUnfinished) {
+                begin(disk, directory, identity, leaseMillisMax, random);
+            }
+            return isUnfinished;
+        } catch (IOException e) {
+            throw StorageException.unusable(directory, e);
         }
-        String old = free(directory + OLD);
+    }
+
+    /** Whether this node's new directory is complete. Its metadata is written last. */
+    private boolean hasNew() throws IOException {
+        Metadata made = disk.exists(directory + NEW) ? new MetadataFiles(disk, directory + NEW).readIfValid() : null;
+        return made != null
+                && made.identity().plain().equals(identity)
+                && made.hardState().rejoining();
+    }
+
+    private String replace(RandomGenerator random) throws IOException {
+        Metadata last = new MetadataFiles(disk, directory).readIfValid();
+        takeOver(last);
+        Optional<RejoinMarker> found = RejoinMarker.find(disk, directory);
+        RejoinMarker marker = found.isPresent() ? found.get() : RejoinMarker.create(disk, directory, last);
+        if (marker.isMovingFiles() || disk.isLink(directory)) {
+            return replaceInside(marker, random);
+        }
+        String old = directory + OLD + freeNumber(directory + OLD);
         try {
             makeNew(random);
             rename(directory, old);
         } catch (FileSystemException e) {
             dropNew();
-            return replaceInside(random);
+            return replaceInside(marker, random);
         }
         rename(directory + NEW, directory);
+        marker.delete(disk, old);
         return old;
     }
 
-    /**
-     * Resets the directory in place. After a crash, it either has its old state, or is marked as rejoining with some
-     * old files left.
-     */
-    private String replaceInside(RandomGenerator random) throws IOException {
+    /** Resets the directory in place. A repetition moves the remaining files into the same subdirectory. */
+    private String replaceInside(RejoinMarker marker, RandomGenerator random) throws IOException {
+        RejoinMarker moving = marker.isMovingFiles() ? marker : marker.beginMoving(disk, directory, keepMetadata());
+        String old = directory + OLD_INSIDE + moving.subdirectory();
+        disk.createDirectory(old); // The operator may have deleted it since a crash.
+        new MetadataFiles(disk, directory).write(newMetadata(random));
         LogDirectory files = new LogDirectory(disk, directory);
-        String old = free(directory + OLD_INSIDE);
+        for (String name : disk.list(directory)) {
+            boolean isOld = LogDirectory.isOfLog(name)
+                    || name.startsWith("snapshot.")
+                    || name.equals(RefusalFile.NAME)
+                    || name.equals(FoundingFile.NAME);
+            // A new, empty log must not replace the old one.
+            if (isOld && (files.size(directory + '/' + name) > 0 || !disk.exists(old + '/' + name))) {
+                disk.rename(directory + '/' + name, old + '/' + name);
+            }
+        }
+        disk.syncDirectory(old);
+        files.createFiles();
+        disk.syncDirectory(directory);
+        moving.delete(disk, directory);
+        return old;
+    }
+
+    /** Copies the metadata into a new subdirectory, and returns its number. */
+    private int keepMetadata() throws IOException {
+        int number = freeNumber(directory + OLD_INSIDE);
+        String old = directory + OLD_INSIDE + number;
         disk.createDirectory(old);
         for (String name : MetadataFiles.NAMES) {
             if (disk.exists(directory + '/' + name)) {
@@ -113,19 +167,7 @@ public final class Rejoin {
         }
         disk.syncDirectory(old);
         disk.syncDirectory(directory);
-        new MetadataFiles(disk, directory).write(newMetadata(random));
-        for (String name : disk.list(directory)) {
-            if (LogDirectory.isOfLog(name)
-                    || name.startsWith("snapshot.")
-                    || name.equals(RefusalFile.NAME)
-                    || name.equals(FoundingFile.NAME)) {
-                disk.rename(directory + '/' + name, old + '/' + name);
-            }
-        }
-        disk.syncDirectory(old);
-        files.createFiles();
-        disk.syncDirectory(directory);
-        return old;
+        return number;
     }
 
     private void copy(String from, String to) throws IOException {
@@ -141,13 +183,13 @@ public final class Rejoin {
         }
     }
 
-    /** Returns the first unused numbered name, so that nothing is overwritten. */
-    private String free(String begin) throws IOException {
+    /** Returns the first number that gives an unused name, so that nothing is overwritten. */
+    private int freeNumber(String begin) throws IOException {
         int number = 1;
         while (disk.exists(begin + number)) {
             number++;
         }
-        return begin + number;
+        return number;
     }
 
     private void dropNew() throws IOException {

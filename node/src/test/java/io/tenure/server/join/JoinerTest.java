@@ -19,6 +19,7 @@ import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.NodeSecurity;
 import io.tenure.server.TenureNode;
+import io.tenure.server.cli.RejoinCommand;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.ForwardingDisk;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -234,6 +236,17 @@ final class JoinerTest {
             assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
             assertThat(calls.problems()).isEqualTo(first);
         }
+    }
+
+    @Test
+    void aMemberWhoseRejoinWasInterruptedIsNotAddedAgain() throws Exception {
+        found();
+        Joiner.Options options = new Joiner.Options(clients(1), List.of(), false);
+        Settings joined = new Joiner(new FileDisk(), settings(1, "test"), options).register();
+        RejoinCommand.begin(new FileDisk(), joined, new Random(), 1_000);
+        Files.move(Path.of(joined.nodeFolder()), Path.of(joined.nodeFolder() + ".new"));
+
+        assertThat(Joiner.existingId(new FileDisk(), settings(1, "test"))).hasValue(joined.nodeId());
     }
 
     @Test

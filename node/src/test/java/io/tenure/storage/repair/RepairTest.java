@@ -174,6 +174,19 @@ final class RepairTest {
         assertThat(dropped).isPositive();
     }
 
+    @Test
+    void aRepairWithAPeersSnapshotMarksTheDataAsACopy() {
+        CrashDisk corrupt = copy();
+        flip(corrupt, DIRECTORY + "/snapshot.txt", 400);
+
+        RepairFixture.crashAtEveryCall(corrupt, 2, LAST, left -> repair((CrashDisk) left, LAST), (left, where) -> {
+            try (Journal journal = JournalFixture.open(left, LIMITS)) {
+                assertThat(journal.snapshot()).as(where).isEqualTo(PEER_SNAPSHOT);
+                assertThat(journal.copyMark().isSet()).as(where).isTrue();
+            }
+        });
+    }
+
     /** Without the time, a node that is elected after its repair would let all keys live much longer. */
     @Test
     void theClusterTimeSurvivesARepairOnlyIfThatRestoresTheOwnEntries() throws IOException {

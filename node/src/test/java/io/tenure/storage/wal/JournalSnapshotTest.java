@@ -386,6 +386,8 @@ final class JournalSnapshotTest {
                 // The crash is intended, and the state that it leaves is checked below.
             }
             CrashDisk after = left.afterCrash(Unsynced.SURVIVES, new Random(1));
+            assertMarkedIfInstalled(left.afterCrash(Unsynced.VANISHES, new Random(step)));
+            assertMarkedIfInstalled(left.afterCrash(Unsynced.SURVIVES_IN_PART, new Random(step)));
             String metadata = new String(after.content(DIRECTORY + "/metadata.txt"), StandardCharsets.UTF_8);
             if (metadata.contains("\ninstall 30 5\n") && after.contents().containsKey(SNAPSHOT)) {
                 inBetween++;
@@ -396,6 +398,15 @@ final class JournalSnapshotTest {
             }
         }
         assertThat(inBetween).isGreaterThan(5);
+    }
+
+    private static void assertMarkedIfInstalled(CrashDisk disk) {
+        try (Journal journal = JournalFixture.open(disk, LIMITS)) {
+            assertThat(journal.snapshot().equals(EntryId.NONE)
+                            || journal.copyMark().isSet())
+                    .as("a peer's snapshot is marked as a copy")
+                    .isTrue();
+        }
     }
 
     @Test

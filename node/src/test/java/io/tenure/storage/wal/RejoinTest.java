@@ -21,6 +21,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stopped node's data directory is replaced by an empty one that is marked as rejoining. */
 class RejoinTest {
@@ -199,6 +201,97 @@ class RejoinTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStartFinishesAResetThatCrashedAtAnyCallEvenIfItCrashesToo(boolean isMounted) throws IOException {
+        Path parent = data;
+        boolean done = false;
+        for (int calls = 0; !done; calls++) {
+            data = Files.createDirectory(parent.resolve("run" + calls));
+            long incarnation = fill();
+            done = rejoinUpTo(disk(calls, isMounted));
+            boolean hasBegun = !names().equals(List.of("logs_node_0"))
+                    || !markers(directory()).isEmpty()
+                    || done;
+            resumeUpTo(disk(calls * 7 % 60, isMounted));
+            assertThat(resumeUpTo(disk(Integer.MAX_VALUE, isMounted))).isTrue();
+
+            assertThat(markers(directory())).isEmpty();
+            try (Journal journal = open()) {
+                boolean isReset = journal.recovery().hardState().rejoining();
+                assertThat(journal.lastIndex()).as("%d calls", calls).isEqualTo(isReset ? 0 : 1);
+                assertThat(isReset || (!hasBegun && calls < 20))
+                        .as("%d calls", calls)
+                        .isTrue();
+                if (isReset) {
+                    assertThat(journal.recovery().hardState()).isEqualTo(HardState.forgotten(10_000));
+                    assertOldFilesAreTogether(incarnation);
+                }
+            }
+        }
+    }
+
+    private void assertOldFilesAreTogether(long incarnation) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            List<Path> logs = files.filter(
+                            file -> file.endsWith("logs.txt") && file.toFile().length() > 0)
+                    .toList();
+            assertThat(logs).hasSize(1);
+            assertThat(logs.getFirst().resolveSibling("logs.idx")).isNotEmptyFile();
+            assertThat(logs.getFirst().resolveSibling("metadata.txt"))
+                    .content()
+                    .contains("\nincarnation " + incarnation + "\n");
+        }
+    }
+
+    @Test
+    void aMarkerThatAnOlderVersionHasIgnoredDiscardsNothing() throws IOException {
+        fill();
+        for (int calls = 0; markers(directory()).isEmpty(); calls++) {
+            rejoinUpTo(disk(calls, false));
+        }
+        open().close();
+
+        assertThat(resume(new FileDisk())).isFalse();
+        assertThat(markers(directory())).isEmpty();
+    }
+
+    @Test
+    void theNewDirectoryOfAnotherClusterIsNotAdopted() throws IOException {
+        Rejoin.begin(new FileDisk(), directory(), new DirectoryIdentity("other", 0), 10_000, new Random());
+        Files.move(Path.of(directory()), Path.of(directory() + ".new"));
+
+        assertThat(resume(new FileDisk())).isFalse();
+    }
+
+    @Test
+    void aRepeatedResetKeepsWhatTheInterruptedOneHasTakenOver() throws IOException {
+        fill();
+        assertThat(markers(rejoin(new FileDisk(), 100))).isEmpty();
+        Files.move(Path.of(directory()), Path.of(directory() + ".new"));
+
+        rejoin(new FileDisk(), 100);
+
+        try (Journal journal = open()) {
+            assertThat(journal.recovery().hardState().leasePromisedMillisMax()).isEqualTo(2500);
+        }
+    }
+
+    private static List<String> markers(String directory) throws IOException {
+        return new FileDisk()
+                .list(directory).stream()
+                        .filter(name -> name.startsWith("rejoin-unfinished"))
+                        .toList();
+    }
+
+    private boolean resume(Disk disk) {
+        return Rejoin.resume(disk, directory(), IDENTITY, 10_000, new Random());
+    }
+
+    private boolean resumeUpTo(Disk breaking) {
+        return succeeds(() -> resume(breaking));
+    }
+
     /** Returns a disk that fails once, after this many calls. */
     private Disk disk(int calls, boolean isMounted) {
         int[] left = {calls};
@@ -220,8 +313,12 @@ class RejoinTest {
     }
 
     private boolean rejoinUpTo(Disk breaking) {
+        return succeeds(() -> rejoin(breaking, 10_000));
+    }
+
+    private static boolean succeeds(Runnable step) {
         try {
-            rejoin(breaking, 10_000);
+            step.run();
             return true;
         } catch (StorageException e) {
             assertThat(e).hasMessageContaining("gone");
