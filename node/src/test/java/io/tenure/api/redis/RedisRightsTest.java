@@ -350,7 +350,7 @@ final class RedisRightsTest {
     }
 
     @Test
-    void anUnauthorizedBatchedDeleteIsRefusedBeforeItsFirstBatch() throws IOException {
+    void aLongDeleteWithOneForbiddenKeyDeletesNothing() throws IOException {
         List<String> words = new ArrayList<>(List.of("del", "app/k"));
         IntStream.range(0, 2500).forEach(number -> words.add("app/" + number));
         try (RespClient client = connect(Visitor.WRITER)) {

@@ -85,6 +85,39 @@ final class RedisSizesTest {
     }
 
     @Test
+    void aDeletionOrAnMsetIsOneEntryOrIsRefusedWithItsLimit(@TempDir Path directory) throws IOException {
+        try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 1, "", "databases: {0: zero/, 1: one/}");
+                RespClient client = new RespClient(cluster.redisPort(0))) {
+            String longName = " " + "x".repeat(196) + "#";
+            assertThat(call(client, "MSET" + each(KEYS, " k# v"))).isEqualTo("+OK");
+            assertThat(call(client, "MSET" + each(7_000, longName + " v"))).isEqualTo("+OK");
+            long revision = cluster.client().currentRevision(KeyRange.all());
+
+            for (String command : List.of("DEL", "UNLINK")) {
+                assertThat(call(client, command + each(12_000, " k#")))
+                        .startsWith("-ERR nothing was deleted")
+                        .contains("at most 10000 keys", "FLUSHDB");
+                assertThat(call(client, command + each(9_000, longName)))
+                        .startsWith("-ERR nothing was deleted")
+                        .contains("1576960 bytes", "FLUSHDB");
+            }
+            for (String command : List.of("MSET", "MSETNX")) {
+                assertThat(call(client, command + each(12_000, " n# v"))).contains("-ERR", "at most 20000", "split it");
+                assertThat(call(client, command + each(9_000, longName + "n v")))
+                        .containsPattern("-ERR.* \\d{7}.*split it");
+            }
+            assertThat(call(client, "FLUSHALL"))
+                    .startsWith("-ERR nothing was deleted")
+                    .contains("at most 10000 keys", "FLUSHDB");
+            assertThat(cluster.client().currentRevision(KeyRange.all())).isEqualTo(revision);
+
+            assertThat(call(client, "DEL" + each(7_000, longName))).isEqualTo(":7000");
+            assertThat(call(client, "UNLINK" + each(KEYS, " k#"))).isEqualTo(":10000");
+            assertThat(cluster.client().currentRevision(KeyRange.all())).isEqualTo(revision + 2);
+        }
+    }
+
+    @Test
     void aCommandThatExceedsALimitHasNoEffect(@TempDir Path directory) throws IOException {
         try (ClusterWithPorts cluster = new ClusterWithPorts(directory, 1, "", "databases: {0: zero/, 1: one/}");
                 RespClient client = new RespClient(cluster.redisPort(0))) {

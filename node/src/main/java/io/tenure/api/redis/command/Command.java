@@ -115,10 +115,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
             };
         }
 
-        /**
-         * Declares the rights that the request's keys need. Only a deletion has more than {@link Commands#WORDS_MAX}
-         * words, and it checks the other keys in steps.
-         */
+        /** Declares the rights that the request's keys need. */
         private void visitKeys(Keys keys, Request request, Needs.Visitor visitor) {
             if (keys.equals(Keys.NONE)) {
                 return;
@@ -127,7 +124,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
             if (visitor.allowsAllKeys()) {
                 return;
             }
-            int words = Math.min(request.count(), Commands.WORDS_MAX);
+            int words = request.count();
             int end = keys.last() < 0 ? words : Math.min(words, keys.last() + 1);
             if (keys.equals(Keys.OF_SCRIPT)) {
                 long declared = Request.parseInteger(request.bytes(2)).orElse(0);

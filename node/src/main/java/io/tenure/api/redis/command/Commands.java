@@ -35,7 +35,6 @@ public final class Commands {
      */
     private static final int KEYLESS_WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
 
-    /** The commands that may exceed the word limit, because they are planned in parts. */
     private static final Set<String> DELETIONS = Set.of("del", "unlink");
 
     private static final int PATTERN_BYTES_MAX = 1024;
@@ -151,9 +150,6 @@ public final class Commands {
     }
 
     private static int wordsMax(Command command) {
-        if (DELETIONS.contains(command.name())) {
-            return Integer.MAX_VALUE;
-        }
         if (command.keys().equals(Command.Keys.ALL)) {
             return 1 + Limits.ATOMIC_KEYS_MAX;
         }
@@ -164,12 +160,15 @@ public final class Commands {
     }
 
     private static CommandException tooLong(Request request, Command command) {
+        if (DELETIONS.contains(command.name())) {
+            return KeyCommands.tooLargeToDelete(Limits.ATOMIC_KEYS_MAX + " keys");
+        }
         int arguments = request.count() - 1;
         return new CommandException(
                 command.kind() == Command.Kind.READ
                         ? "ERR a read of " + arguments + " keys; at most " + Limits.ATOMIC_KEYS_MAX + " are allowed"
                         : "ERR '" + command.name() + "' with " + arguments + " arguments; at most "
-                                + (wordsMax(command) - 1) + " are allowed");
+                                + (wordsMax(command) - 1) + " are allowed, so split it");
     }
 
     private static CommandException redirection(Session session, Request request, Command command) {

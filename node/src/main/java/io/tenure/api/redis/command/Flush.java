@@ -1,5 +1,6 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.client.logic.value.Result;
 import io.tenure.protocol.EtcdSteps;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 /** One FLUSHDB or FLUSHALL. */
 final class Flush {
     private final Session session;
-    private boolean hasDeletedSome;
 
     Flush(Session session) {
         this.session = session;
@@ -40,25 +40,16 @@ final class Flush {
 
     /** Several ranges must fit one log entry, whereas a single one can have any size. */
     private CompletableFuture<Reply> delete(List<KeySpan> ranges) {
-        return session.transact(EtcdSteps.deleting(ranges)).thenCompose(result -> {
+        return session.transact(EtcdSteps.deleting(ranges)).thenApply(result -> {
+            session.onWrite(result);
             if (ranges.size() > 1
                     && result instanceof Result.Failed failed
                     && failed.refusal() != Outcome.DENIED
                     && failed.failure() == Result.Failure.INVALID) {
-                return deleteEach(ranges);
+                throw new CommandException("ERR " + failed.reason() + ": run FLUSHDB in each database");
             }
-            session.onWrite(result);
-            Deletion.throwIfFailed(session, result, hasDeletedSome);
-            hasDeletedSome |= ((Result.Evaluated) result).reply().getChanged();
-            return CompletableFuture.completedFuture(Reply.OK);
+            Failures.expect(session, Result.Evaluated.class, result);
+            return Reply.OK;
         });
-    }
-
-    private CompletableFuture<Reply> deleteEach(List<KeySpan> ranges) {
-        CompletableFuture<Reply> done = CompletableFuture.completedFuture(Reply.OK);
-        for (KeySpan range : ranges) {
-            done = done.thenCompose(_ -> delete(List.of(range)));
-        }
-        return done;
     }
 }

@@ -19,6 +19,9 @@ import java.util.stream.IntStream;
 
 /** Implements the commands that test for keys, delete, rename or copy them, or manage their expiry. */
 final class KeyCommands {
+    /** The most that a key adds to a request for its deletion, besides its name. */
+    private static final int DELETED_KEY_BYTES = 8;
+
     private static final Set<String> EXPIRE_OPTIONS = Set.of("nx", "xx", "gt", "lt");
 
     private KeyCommands() {}
@@ -136,32 +139,31 @@ final class KeyCommands {
         return (replaces ? step : step.addConditions(Steps.when(target).setPresent(false))).build();
     }
 
-    /** Plans a DEL. Caches clear themselves with one huge DEL, so outside MULTI a long one runs by itself. */
-    private static Task delete(Session session, Request request) {
+    private static Plan delete(Session session, Request request) {
         List<ByteString> keys = request.from(1);
-        boolean isAtomic = session.state.isDraft;
-        if (keys.size() > (isAtomic ? Limits.ATOMIC_KEYS_MAX : Limits.KEYS_A_REQUEST_MAX)) {
-            return deleteInParts(session, keys);
+        long bytes =
+                keys.stream().mapToLong(key -> key.size() + DELETED_KEY_BYTES).sum();
+        int bytesMax = session.port().valueBytesMax() + Limits.KEY_BYTES_MAX;
+        if (keys.size() > 1 && bytes > bytesMax) {
+            throw tooLargeToDelete(bytesMax + " bytes of keys, counting " + DELETED_KEY_BYTES + " more for each");
         }
         List<KeyStep> steps = Steps.each(StepKind.DELETE, keys, false);
         if (steps.size() == 1) {
             return Plan.of(steps, results -> Reply.of(results.changed(0)));
         }
-        Plan whole = Plan.of(
+        return Plan.of(
                 steps,
                 results -> Reply.of(IntStream.range(0, steps.size())
                         .filter(place -> results.step(place).getChanged())
                         .count()));
-        return isAtomic || TransactionSize.of(whole).fits(session.port().valueBytesMax())
-                ? whole
-                : deleteInParts(session, keys);
     }
 
-    private static Task.Job deleteInParts(Session session, List<ByteString> keys) {
-        return () -> new Deletion(session).run(keys);
+    static CommandException tooLargeToDelete(String limit) {
+        return new CommandException("ERR nothing was deleted, because one command can name at most " + limit
+                + "; delete them in batches, or use FLUSHDB or 'kv delete-prefix', which have no limit");
     }
 
-    private static Task deleteIf(Session session, Request request) {
+    private static Plan deleteIf(Session session, Request request) {
         if (request.count() == 2) {
             return delete(session, request);
         }
