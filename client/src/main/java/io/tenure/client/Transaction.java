@@ -1,7 +1,12 @@
 package io.tenure.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Messages;
+import io.tenure.protocol.proto.Comparison;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.io.InvalidObjectException;
 import java.io.ObjectStreamException;
@@ -64,6 +69,27 @@ public final class Transaction implements Serializable {
         TransactionRequest.Builder made = wire.toBuilder();
         steps.forEach(step -> made.addSteps(step.wire));
         return new Transaction(made.build());
+    }
+
+    /**
+     * Returns a copy that does not hold if a key in one of the ranges was written after {@code revision}. A key that is
+     * gone again does not count. The ranges may have 10,000 keys in all. The test appends two steps.
+     */
+    public Transaction unlessWrittenAfter(long revision, List<KeyRange> ranges) {
+        KeyStep.Builder test = KeyStep.newBuilder().setKind(StepKind.IF).setElseCount(1);
+        for (KeyRange range : ranges) {
+            test.addConditions(KeyCondition.newBuilder()
+                    .setKey(range.wire.getStart())
+                    .setComparison(Comparison.newBuilder()
+                            .setField(Comparison.Field.REVISION)
+                            .setOperator(Comparison.Operator.LESS)
+                            .setNumber(revision + 1)
+                            .setEnd(range.wire.hasEnd() ? range.wire.getEnd() : HiddenKeys.START)));
+        }
+        return new Transaction(wire.toBuilder()
+                .addSteps(test)
+                .addSteps(KeyStep.newBuilder().setKind(StepKind.FAIL))
+                .build());
     }
 
     /** Returns the key of the first step, for display. */

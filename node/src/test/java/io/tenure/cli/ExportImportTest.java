@@ -183,6 +183,7 @@ final class ExportImportTest {
         assertThat(err.toString()).contains("kv export > out.jsonl");
         assertThat(kv("export", "user/")).isZero();
         assertThat(err.toString()).contains("no key has the prefix 'user/'");
+        in = stream("\n");
         assertThat(kv("import", "-")).isZero();
         assertThat(err.toString()).contains("the source has no keys");
     }

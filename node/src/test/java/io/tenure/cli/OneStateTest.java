@@ -9,8 +9,6 @@ import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.DeleteRangeResponse;
 import io.tenure.api.redis.RespClient;
-import io.tenure.cli.migration.Exporter;
-import io.tenure.cli.terminal.Progress;
 import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
@@ -25,7 +23,10 @@ import io.tenure.command.CommandOutput;
 import io.tenure.server.ClusterWithPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,11 +36,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -193,24 +197,47 @@ final class OneStateTest {
         assertThat(imported.err()).contains("export the keys again");
     }
 
-    @Test
-    void anExportHoldsBackTheEndOfItsLastLineInCaseItIsKilled() throws IOException {
-        fill(2_500, "");
-        List<Boolean> endsWithLine = new ArrayList<>();
+    /** A pipe takes a write of up to 512 bytes as a whole everywhere, and one of up to 4096 on Linux. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anExportThatIsKilledAfterAnyWriteCannotBeImported(boolean fails) throws IOException {
+        // Lines of many lengths end at every offset of a buffer.
+        client.execute(Transaction.of(IntStream.range(0, 2_500)
+                .mapToObj(number -> Step.set(key(number), "v".repeat(number % 7)))
+                .toList()));
+        List<String> writes = new ArrayList<>();
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
             @Override
-            public void flush() {
-                if (size() > 0 && toString(StandardCharsets.UTF_8).lines().count() == 1_000) {
-                    endsWithLine.add(buf[count - 1] == '\n');
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                if (fails && writes.isEmpty()) {
+                    cluster.stopAll();
                 }
+                writes.add(new String(bytes, offset, length, StandardCharsets.UTF_8));
             }
         };
-        try (Progress progress = Progress.ofExport(new PrintWriter(Writer.nullWriter()))) {
-            new Exporter(client, new CommandOutput(out)).run(KeyRange.all(), progress);
-        }
 
-        assertThat(endsWithLine).containsOnly(false);
-        assertThat(out.toString(StandardCharsets.UTF_8)).endsWith("\"100\"}\n").hasLineCount(2_500);
+        int exitCode = Kv.run(
+                Map.of("TENURE_CLUSTER", cluster.addresses()),
+                InputStream.nullInputStream(),
+                new CommandOutput(out),
+                new PrintWriter(Writer.nullWriter()),
+                "export",
+                "--timeout=" + (fails ? "2s" : "60s"));
+
+        assertThat(exitCode).isEqualTo(fails ? 2 : 0);
+        assertThat(String.join("", writes)).endsWith("\"}\n").hasLineCount(fails ? 1_001 : 2_500);
+        assertThat(writes).allMatch(write -> write.length() <= 4096);
+        assertThat(writes.subList(0, writes.size() - 1))
+                .noneMatch(write -> write.endsWith("}") || write.endsWith("\n"));
+    }
+
+    @Test
+    void anImportTellsAnExportWithoutKeysFromOneThatWasKilledBeforeItsFirstWrite() {
+        KvRun killed = kv("", () -> {}, "import", "-");
+
+        assertThat(killed.exitCode()).isOne();
+        assertThat(killed.err()).contains("the input is empty");
+        assertThat(kv(kv("export").out(), () -> {}, "import", "-").exitCode()).isZero();
     }
 
     /** Returns the revisions at which the keys of the prefix have changed since an index. */
@@ -323,6 +350,110 @@ final class OneStateTest {
 
         assertThat(undo.exitCode()).as(undo.err()).isZero();
         assertThat(client.count(KeyRange.all())).isEqualTo(12_000);
+    }
+
+    /** Imports the files x=new and y=old, and runs another job after the comparison. It returns each state since. */
+    private List<String> importDuring(Runnable otherJob, String... options) throws IOException {
+        Path files = Files.createDirectory(directory.resolve("files"));
+        Files.writeString(files.resolve("x"), "new");
+        Files.writeString(files.resolve("y"), "old");
+        Files.writeString(files.resolve("z"), "old");
+        client.setAll(Map.of("a/x", "old", "a/y", "old"));
+        // The comparison warns of this key's TTL.
+        client.execute(Transaction.of(Step.set("a/z", "old"), Step.expire("a/z", Duration.ofHours(1))));
+        long before = now();
+        Runnable afterComparison = once(otherJob);
+        StringWriter err = new StringWriter() {
+            @Override
+            public void flush() {
+                if (toString().contains("keeps its TTL")) {
+                    afterComparison.run();
+                }
+            }
+        };
+
+        int exitCode = Kv.run(
+                Map.of("TENURE_CLUSTER", cluster.addresses()),
+                InputStream.nullInputStream(),
+                new CommandOutput(OutputStream.nullOutputStream()),
+                new PrintWriter(err, true),
+                Stream.concat(Stream.of("import", "--timeout=60s", "--prefix=a/", "--dir=" + files), Stream.of(options))
+                        .toArray(String[]::new));
+
+        assertThat(exitCode).as(err.toString()).isZero();
+        assertThat(err.toString()).containsOnlyOnce("keeps its TTL");
+        return LongStream.rangeClosed(before + 1, now())
+                .mapToObj(revision -> client.at(revision)
+                        .scanAll(Scan.of(KeyRange.between("a/", "a/z")))
+                        .map(entry -> entry.key().substring(2) + "=" + entry.value())
+                        .collect(Collectors.joining(" ")))
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void anImportOfFilesKeepsNoFileThatAnotherJobHasChanged() throws IOException {
+        assertThat(importDuring(() -> client.set("a/y", "other"))).containsExactly("x=old y=other", "x=new y=old");
+    }
+
+    @Test
+    void anImportOfFilesLacksNoFileThatAnotherJobHasDeleted() throws IOException {
+        assertThat(importDuring(() -> client.delete("a/y"), "--prune")).containsExactly("x=old", "x=new y=old");
+    }
+
+    @Test
+    void anImportThatPrunesKeepsNoFileThatAnotherJobHasAdded() throws IOException {
+        assertThat(importDuring(() -> client.set("a/w", "other"), "--prune"))
+                .containsExactly("w=other x=old y=old", "x=new y=old");
+    }
+
+    @Test
+    void anImportThatPrunesKeepsNoFileWithWhichAnotherJobHasReplacedARegistration() throws IOException {
+        client.execute(Transaction.of(Step.set("a/w", "held"), Step.expire("a/w", Duration.ofHours(1))));
+
+        assertThat(importDuring(() -> client.set("a/w", "other"), "--prune"))
+                .containsExactly("w=other x=old y=old", "x=new y=old");
+    }
+
+    @Test
+    void anImportOfFilesIsNotHeldUpByWritesToKeysThatItLeavesAlone() throws Exception {
+        Runnable write = () -> client.execute(Transaction.of(
+                Step.add("a/zz-excluded", 1),
+                Step.set("a/zz-held", "v"),
+                Step.expire("a/zz-held", Duration.ofHours(1))));
+        write.run();
+        AtomicBoolean isOver = new AtomicBoolean();
+        CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> {
+            while (!isOver.get()) {
+                write.run();
+            }
+        });
+        Path files = Files.createDirectory(directory.resolve("files"));
+        Files.writeString(files.resolve("x"), "new");
+        try {
+            KvRun run = kv("import", "--dir=" + files, "--prefix=a/", "--prune", "--exclude=zz-excluded");
+            assertThat(run.exitCode()).as(run.err()).isZero();
+        } finally {
+            isOver.set(true);
+            writing.get();
+        }
+        assertThat(client.count(KeyRange.prefix("a/"))).isEqualTo(3);
+    }
+
+    @Test
+    void anImportThatCannotGuardItsComparisonNeedsPermission() throws IOException {
+        fill(10_000, "");
+        Path files = Files.createDirectory(directory.resolve("files"));
+        Files.writeString(files.resolve("x"), "new");
+        client.set("a/x", "new");
+
+        KvRun refused = kv("import", "--dir=" + files, "--prefix=a/", "--prune");
+
+        assertThat(refused.err()).contains("10000 keys", "--in-parts", "nothing was imported");
+        assertThat(kv("import", "--dir=" + files, "--prefix=a/", "--prune", "--in-parts")
+                        .exitCode())
+                .isZero();
+        assertThat(client.count(KeyRange.all())).isOne();
     }
 
     @Test

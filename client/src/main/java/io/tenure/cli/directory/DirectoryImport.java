@@ -26,6 +26,7 @@ import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.MapKey;
+import io.tenure.protocol.Spans;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,8 +65,8 @@ public final class DirectoryImport {
     /** An upper bound of what a revert sends for a key, besides the value and three copies of the key. */
     private static final int UNDO_OVERHEAD_BYTES = 64;
 
-    /** How often the differences are written before the job gives way to other clients. */
-    private static final int ROUNDS_MAX = 5;
+    /** How often the job tries to write the differences before it gives way to other clients. */
+    private static final int ROUNDS_MAX = 10;
 
     private static final long BACKOFF_NANOS_MAX = 500_000_000;
 
@@ -75,7 +76,7 @@ public final class DirectoryImport {
     private final boolean isDryRun;
     private final List<Difference> differences = new ArrayList<>();
 
-    /** The first difference of each key in any round. */
+    /** The first difference of each key in any round since the last one that has written nothing. */
     private final Map<MapKey, Difference> allDifferences = new LinkedHashMap<>();
 
     private final Map<ByteString, Path> files = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
@@ -117,8 +118,23 @@ public final class DirectoryImport {
             if (isDryRun || differences.isEmpty()) {
                 print();
             } else if (!writeAndPrint()) {
-                kv.err().println("kv: the keys still differ from the files, because another job keeps changing them");
+                kv.err()
+                        .println("kv: the keys still differ from the files, because another job keeps changing them"
+                                + (mayHaveWritten
+                                        ? ""
+                                        : "; nothing was imported. Add " + PrintedCommand.IN_PARTS
+                                                + " if hosts may load a mix of both"));
                 return ExitCode.CONDITION_FAILED;
+            }
+            if (hosts != null && isAtomic && mayHaveWritten) {
+                compare();
+                if (!differences.isEmpty()) {
+                    kv.err()
+                            .println("kv: the tree was replaced: another client changed "
+                                    + KeyAnswers.quote(
+                                            differences.getFirst().key().toStringUtf8()));
+                    return failRollout();
+                }
             }
         } catch (IOException e) {
             kv.err().println("kv: " + FileTree.describe(e));
@@ -128,9 +144,12 @@ public final class DirectoryImport {
             return stopped(TransferFailure.exitCode(e));
         }
         kv.out().flush();
-        if (hosts == null || hosts.await(stored, writtenRevision, this::differs, options.waitMax)) {
-            return ExitCode.DONE;
-        }
+        return hosts == null || hosts.await(stored, writtenRevision, this::differs, options.waitMax)
+                ? ExitCode.DONE
+                : failRollout();
+    }
+
+    private int failRollout() {
         kv.err().println("kv: the rollout has failed; the import was not undone");
         return ExitCode.CONDITION_FAILED;
     }
@@ -176,14 +195,20 @@ public final class DirectoryImport {
     private boolean differs(ByteString key) {
         return files.containsKey(key)
                 ? !stored.has(key, fileHashes.get(key))
-                : options.prunes
-                        && !source.spares(key.substring(prefix.size()).toStringUtf8())
-                        && stored.isPermanent(key);
+                : options.prunes && !isSpared(key) && stored.isPermanent(key);
+    }
+
+    private boolean isSpared(ByteString key) {
+        return source.spares(key.substring(prefix.size()).toStringUtf8());
     }
 
     private void compare() throws IOException {
+        boolean isFirst = stored == null;
         stored = new StoredTree(client, KeyRange.prefix(prefix.toByteArray()));
         differences.clear();
+        if (!mayHaveWritten) {
+            allDifferences.clear();
+        }
         keptWithTtl = 0;
         for (Map.Entry<ByteString, Path> file : files.entrySet()) {
             ByteString key = file.getKey();
@@ -204,7 +229,7 @@ public final class DirectoryImport {
                 files.keySet().stream().map(ByteString::toStringUtf8).collect(Collectors.toCollection(TreeSet::new));
         stored.values.forEach((key, value) -> {
             if (files.containsKey(key)) {
-                if (value.wasListedWithTtl() && !mayHaveWritten) {
+                if (value.wasListedWithTtl() && isFirst) {
                     kv.warn("the key " + KeyAnswers.quote(key.toStringUtf8()) + (differs(key) ? " loses" : " keeps")
                             + " its TTL; if it is a registration, --exclude its file");
                 }
@@ -214,7 +239,7 @@ public final class DirectoryImport {
                 differences.add(new Difference(Kind.DELETE, key, null, value.bytes(), 0));
             } else if (options.prunes && value.wasListedWithTtl()) {
                 keptWithTtl++;
-            } else if (!options.prunes && !mayHaveWritten) {
+            } else if (!options.prunes && isFirst) {
                 warnIfInTheWay(key.toStringUtf8(), names);
             }
         });
@@ -261,26 +286,27 @@ public final class DirectoryImport {
         isAtomic = false;
     }
 
-    /** Returns whether it has seen the whole tree in the store. Another job may write after each comparison. */
+    /** Returns whether the store has had the whole tree. Another job may write after each comparison. */
     private boolean writeAndPrint() throws IOException {
         try (UndoHint undo = new UndoHint(kv, client, UndoHint.Writes.TRANSACTIONS)) {
             InterruptNotice notice =
                     new InterruptNotice(kv.err(), () -> "it is safe to run the import again" + undo.afterInterrupt());
             try (notice) {
                 undo.include(prefix);
-                for (int round = 0; round < ROUNDS_MAX && !differences.isEmpty(); round++) {
-                    if (round > 0) {
-                        // Two jobs in step would undo each other's writes in each round.
-                        LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(BACKOFF_NANOS_MAX));
-                        compare();
+                boolean isDone = writeOnce();
+                for (int round = 2; round <= ROUNDS_MAX && !isDone; round++) {
+                    // Two jobs in step would get in each other's way in each round.
+                    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(BACKOFF_NANOS_MAX));
+                    compare();
+                    if (round == ROUNDS_MAX && options.allowsParts) {
+                        useParts(" while other clients keep changing the keys");
                     }
-                    if (!differences.isEmpty()) {
-                        write(differences);
-                        compare();
-                    }
+                    isDone = differences.isEmpty() || writeOnce();
                 }
-                print();
-                return differences.isEmpty();
+                if (isDone || mayHaveWritten) {
+                    print();
+                }
+                return isDone;
             } finally {
                 kv.recordWrite(mayHaveWritten);
                 if (mayHaveWritten) {
@@ -290,36 +316,88 @@ public final class DirectoryImport {
         }
     }
 
-    private void write(List<Difference> part) throws IOException {
-        String refusal = fitsOneTransaction(part) ? tryTransaction(part) : "";
-        if (refusal != null) {
+    /** Writes the differences, and returns false if another client has interfered. */
+    private boolean writeOnce() throws IOException {
+        if (isAtomic) {
+            String refusal = fitsOneTransaction(differences) ? tryTransaction(guarded(stepsOf(differences)), true) : "";
+            if (refusal == null) {
+                return mayHaveWritten;
+            }
             useParts(refusal);
-            write(part.subList(0, part.size() / 2));
-            write(part.subList(part.size() / 2, part.size()));
+        }
+        writeInParts(differences);
+        compare();
+        return differences.isEmpty();
+    }
+
+    private void writeInParts(List<Difference> part) throws IOException {
+        if (!fitsOneTransaction(part) || tryTransaction(Transaction.of(stepsOf(part)), part.size() > 1) != null) {
+            writeInParts(part.subList(0, part.size() / 2));
+            writeInParts(part.subList(part.size() / 2, part.size()));
         }
     }
 
-    /** Returns the reason if the cluster rejects the transaction but may accept smaller ones, and otherwise null. */
-    private String tryTransaction(List<Difference> part) throws IOException {
+    private List<Step> stepsOf(List<Difference> part) throws IOException {
         List<Step> steps = new ArrayList<>();
         for (Difference each : part) {
-            byte[] key = each.key().toByteArray();
-            // Delete a key only if it has no TTL, because it may have become a lock since the comparison.
             steps.add(
                     each.kind() == Kind.DELETE
-                            ? Step.delete(key).onlyIf(Condition.hasNoTimeToLive(key))
-                            : Step.set(key, Files.readAllBytes(each.file())));
+                            ? pruning(each.key())
+                            : Step.set(each.key().toByteArray(), Files.readAllBytes(each.file())));
         }
+        return steps;
+    }
+
+    /** Deletes a key only if it has no TTL, because it may have become a lock since the comparison. */
+    private static Step pruning(ByteString key) {
+        return Step.delete(key.toByteArray()).onlyIf(Condition.hasNoTimeToLive(key.toByteArray()));
+    }
+
+    /**
+     * Returns a transaction that leaves exactly the job's tree, or does not hold. A key that it writes needs no
+     * condition. Keys that {@code --prune} keeps may change freely, so that they cannot hold up the job.
+     */
+    private Transaction guarded(List<Step> steps) {
+        List<Condition> unchanged = new ArrayList<>();
+        List<KeyRange> ranges = new ArrayList<>();
+        ByteString from = prefix;
+        for (Map.Entry<ByteString, StoredTree.Value> each : stored.values.entrySet()) {
+            ByteString key = each.getKey();
+            if (allDifferences.containsKey(MapKey.of(key))) {
+                continue;
+            }
+            if (files.containsKey(key)) {
+                unchanged.add(
+                        Condition.hasRevision(key.toByteArray(), each.getValue().revision()));
+            } else if (options.prunes) {
+                ranges.add(KeyRange.between(from.toByteArray(), key.toByteArray()));
+                from = Spans.behind(key);
+                if (!isSpared(key)) {
+                    steps.add(pruning(key)); // Another job's file may have replaced this registration.
+                }
+            }
+        }
+        Transaction transaction = Transaction.when(unchanged).then(steps);
+        if (!options.prunes) {
+            return transaction;
+        }
+        ranges.add(KeyRange.between(
+                from.toByteArray(), Spans.ofPrefix(prefix).getEnd().toByteArray()));
+        return transaction.unlessWrittenAfter(stored.startRevision, ranges);
+    }
+
+    /** Returns the reason if the cluster rejects the transaction but may accept smaller ones, and otherwise null. */
+    private String tryTransaction(Transaction transaction, boolean canShrink) {
         try {
-            WriteResult result = client.execute(Transaction.of(steps));
+            WriteResult result = client.execute(transaction);
             writtenRevision = result.changed() ? result.index() : writtenRevision;
-            mayHaveWritten = true;
+            mayHaveWritten |= result.held();
             return null;
         } catch (OutcomeUnknownException e) {
             mayHaveWritten = true;
             throw e;
         } catch (InvalidRequestException e) {
-            if (e instanceof DeniedException || part.size() == 1) {
+            if (e instanceof DeniedException || !canShrink) {
                 throw e;
             }
             return " (" + e.getMessage() + ")";

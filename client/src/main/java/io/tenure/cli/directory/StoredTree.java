@@ -18,7 +18,9 @@ final class StoredTree {
     final KeysDigest digest = new KeysDigest();
     final Watch watch;
     private final TenureClient client;
-    private final long startRevision;
+
+    /** The listing has all writes up to here. */
+    final long startRevision;
 
     /** Reads a state that has all writes which were acknowledged before this call. */
     StoredTree(TenureClient client, KeyRange range) {

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Print keys as JSON lines, or write them to a directory.",
             "Each line is an object with key, value and, if the key expires, ttlMillis. Bytes that are not UTF-8 are"
-                    + " in keyBase64 or valueBase64. All keys are from one revision. An export that fails ends with a"
-                    + " line that 'kv import' refuses.",
+                    + " in keyBase64 or valueBase64. All keys are from one revision. If an export fails or is killed,"
+                    + " 'kv import' refuses its output.",
             "With --dir, each key of PREFIX becomes a file, and all files switch to a new revision at once. The exit"
                     + " code is 1 if a key cannot be a file, or if the check or COMMAND fails."
         },
@@ -90,27 +90,23 @@ public final class ExportCommand extends Subcommand {
     }
 
     private int printLines(KeyRange range) throws IOException {
-        Exporter exporter;
+        Exporter exporter = new Exporter(kv.out());
         boolean hasFailed = true;
         InterruptNotice notice = new InterruptNotice(kv.err(), "the export is incomplete");
         try (notice;
                 Progress progress = Progress.ofExport(kv.err())) {
             TenureClient client = kv.clientForLongCommand();
-            exporter = new Exporter(client, kv.out());
             if (at.isGiven()) {
                 exporter.run(at.resolve(client, range, kv.err(), progress), range, progress);
             } else {
-                exporter.run(range, progress);
+                exporter.run(client, range, progress);
             }
             hasFailed = false;
         } catch (TenureException e) {
             kv.printError(INCOMPLETE + reason(e));
             return TransferFailure.exitCode(e);
         } finally {
-            if (hasFailed) {
-                // The reader of a pipe never sees the exit code.
-                Exporter.writeFailure(kv.out());
-            }
+            exporter.finish(hasFailed);
         }
         if (kv.out().isWritable()) {
             return exporter.exported() > 0 ? ExitCode.DONE : reportNoKeys();

@@ -16,6 +16,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.Limits;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,24 +27,21 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /** Writes the keys of a range as JSON lines, one page at a time. One thread uses it. */
-public final class Exporter {
+final class Exporter {
     /** The only field of the last line of a failed export. */
     static final String FAILURE_FIELD = "error";
 
-    private final TenureClient client;
+    private final OpenLineOutput lines;
     private final CommandOutput out;
     private long exported;
 
     /** The cluster time just after the first page, or -1 until it is needed. */
     private long startMillis = -1;
 
-    /** Whether the end of the last line is held back, so that the output of a killed process looks truncated. */
-    private boolean isLineOpen;
-
-    /** Prepares an export to {@code out}. */
-    public Exporter(TenureClient client, CommandOutput out) {
-        this.client = client;
+    /** Prepares an export to {@code out}. Call {@link #finish} at its end. */
+    Exporter(CommandOutput out) {
         this.out = out;
+        lines = new OpenLineOutput(out.stream());
     }
 
     /**
@@ -52,20 +50,18 @@ public final class Exporter {
      *
      * @throws io.tenure.client.TenureException if a page cannot be read
      */
-    public void run(KeyRange range, Progress progress) {
+    void run(TenureClient client, KeyRange range, Progress progress) {
         Iterator<Page> pages = client.pages(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX))
                 .iterator();
         try (JsonGenerator json = newGenerator()) {
             while (out.isWritable() && pages.hasNext()) {
                 Page page = pages.next();
                 progress.show("exported", exported, exported + page.count());
-                for (Entry entry : entries(page)) {
+                for (Entry entry : entries(client, page)) {
                     add(json, entry);
                 }
                 json.flush();
             }
-        } finally {
-            endLine();
         }
     }
 
@@ -73,7 +69,7 @@ public final class Exporter {
      * Exports the range from a past state, with the TTLs that its keys had left then. It handles failures as the other
      * overload does.
      */
-    public void run(PastView past, KeyRange range, Progress progress) {
+    void run(PastView past, KeyRange range, Progress progress) {
         Iterator<PastPage> pages =
                 past.pages(Scan.of(range).withLimit(Limits.KEYS_A_REQUEST_MAX)).iterator();
         try (JsonGenerator json = newGenerator()) {
@@ -90,8 +86,6 @@ public final class Exporter {
                 json.flush();
                 progress.show("exported", exported, Progress.TOTAL_UNKNOWN);
             }
-        } finally {
-            endLine();
         }
     }
 
@@ -101,26 +95,26 @@ public final class Exporter {
                 .rootValueSeparator((String) null)
                 .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
                 .build()
-                .createGenerator(ObjectWriteContext.empty(), out.stream());
+                .createGenerator(ObjectWriteContext.empty(), lines);
     }
 
     /** Returns the number of keys that were written. */
-    public long exported() {
+    long exported() {
         return exported;
     }
 
     /** A scan does not report the remaining TTL, so keys that have one are read again. */
-    private List<Entry> entries(Page page) {
+    private List<Entry> entries(TenureClient client, Page page) {
         List<Step> gets = page.entries().stream()
                 .filter(KeyEntry::hasTimeToLive)
                 .map(found -> Step.get(found.keyBytes()))
                 .toList();
         if (startMillis < 0 && (!gets.isEmpty() || page.next().isPresent())) {
-            startMillis = read(List.of(Step.get(page.entries().get(0).keyBytes())))
+            startMillis = read(client, List.of(Step.get(page.entries().get(0).keyBytes())))
                     .get(0)
                     .clusterTimeMillis();
         }
-        Iterator<StepResult> reads = read(gets).iterator();
+        Iterator<StepResult> reads = read(client, gets).iterator();
         List<Entry> entries = new ArrayList<>();
         for (KeyEntry found : page.entries()) {
             long ttlMillis = found.hasTimeToLive() ? ttlMillis(found, reads.next()) : 0;
@@ -143,7 +137,7 @@ public final class Exporter {
     }
 
     /** Splits a read that exceeds the cluster's limit for a request or a response. */
-    private List<StepResult> read(List<Step> gets) {
+    private static List<StepResult> read(TenureClient client, List<Step> gets) {
         try {
             return gets.isEmpty()
                     ? List.of()
@@ -152,35 +146,28 @@ public final class Exporter {
             if (gets.size() == 1) {
                 throw e;
             }
-            List<StepResult> results = new ArrayList<>(read(gets.subList(0, gets.size() / 2)));
-            results.addAll(read(gets.subList(gets.size() / 2, gets.size())));
+            List<StepResult> results = new ArrayList<>(read(client, gets.subList(0, gets.size() / 2)));
+            results.addAll(read(client, gets.subList(gets.size() / 2, gets.size())));
             return results;
         }
     }
 
     private void add(JsonGenerator json, Entry entry) {
-        if (isLineOpen) {
-            json.writeEndObject();
-            json.writeRaw('\n');
-        }
-        isLineOpen = true;
         beginLine(json, entry);
+        json.writeEndObject();
+        json.writeRaw('\n');
         exported++;
     }
 
-    /** Closing the generator has ended the last object. */
-    private void endLine() {
-        if (isLineOpen) {
-            isLineOpen = false;
-            out.print('\n');
-            out.flush();
-        }
-    }
-
-    /** Writes the line that ends a failed export. No import accepts it. */
-    static void writeFailure(CommandOutput out) {
-        out.print("{\"" + FAILURE_FIELD + "\":\"the export has failed, so the lines above are incomplete\"}\n");
-        out.flush();
+    /**
+     * Ends the output. No import accepts the last line of a failed export. One without keys is a line break, because no
+     * output at all is that of a killed process.
+     */
+    void finish(boolean hasFailed) {
+        String failure = "{\"" + FAILURE_FIELD + "\":\"the export has failed, so the lines above are incomplete\"}\n";
+        byte[] end = (hasFailed ? failure : exported == 0 ? "\n" : "").getBytes(StandardCharsets.UTF_8);
+        lines.write(end, 0, end.length);
+        lines.close();
     }
 
     static void beginLine(JsonGenerator json, Entry entry) {

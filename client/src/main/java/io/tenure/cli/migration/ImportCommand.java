@@ -219,7 +219,11 @@ public final class ImportCommand extends Subcommand {
     }
 
     private Source json(InputStream in, boolean isPipe) throws IOException {
-        return new PrefixedSource(new JsonSource(in, allowsEmptyValues), prefix == null ? "" : prefix, isPipe);
+        JsonSource keys = new JsonSource(in, allowsEmptyValues);
+        if (isPipe && keys.hasNoBytes()) {
+            throw new InvalidInputException("the input is empty, so the command that should write it may have failed");
+        }
+        return new PrefixedSource(keys, prefix == null ? "" : prefix, isPipe);
     }
 
     private void note(String text) {

@@ -56,6 +56,7 @@ public final class JsonSource implements Source {
     private EtcdResponse etcd;
 
     private final boolean allowsEmptyValues;
+    private final boolean hasNoBytes;
     /** Where the object that is being read begins; 0 between objects. */
     private int objectLine;
 
@@ -69,6 +70,7 @@ public final class JsonSource implements Source {
         this.allowsEmptyValues = allowsEmptyValues;
         PushbackInputStream whole = new PushbackInputStream(in, FileKind.START_BYTES);
         byte[] start = whole.readNBytes(FileKind.START_BYTES);
+        hasNoBytes = start.length == 0;
         Optional<String> otherKind = FileKind.explain(start);
         if (otherKind.isPresent()) {
             throw new InvalidInputException("the input " + otherKind.get());
@@ -83,6 +85,10 @@ public final class JsonSource implements Source {
             }
             throw e.getCause();
         }
+    }
+
+    boolean hasNoBytes() {
+        return hasNoBytes;
     }
 
     @Override
