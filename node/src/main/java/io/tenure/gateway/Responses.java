@@ -6,12 +6,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.MemberCodec;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.model.request.Reply;
 import io.tenure.model.request.Response;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.model.status.Placement;
 import io.tenure.protocol.FixedReasons;
+import io.tenure.protocol.HealthFindings;
+import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
@@ -30,6 +33,7 @@ import io.tenure.raft.MemberView;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
+import io.tenure.security.UserText;
 import io.tenure.stage.Clock;
 import io.tenure.storage.entry.KeyValue;
 import java.util.List;
@@ -365,7 +369,10 @@ final class Responses {
                 .setLastIndex(status.lastIndex())
                 .setAppliedIndex(replica.store().appliedIndex())
                 .addAllSlowWrites(slowWrites)
-                .setTrouble(members.isRemoved() ? removedText() + "; stop it" : joined(trouble(status), refusal));
+                .setTrouble(
+                        members.isRemoved()
+                                ? removedText() + "; stop it"
+                                : joined(joined(trouble(status), waitingDeletion(status, isMonitor)), refusal));
         if (status.timing() != null) {
             encoded.setTiming(timing(status.timing()));
         }
@@ -511,6 +518,27 @@ final class Responses {
                 : "";
         String memory = status.memory().isNearlyFull() ? status.memory().toString() : "";
         return joined(disk, memory);
+    }
+
+    /**
+     * Describes a large deletion that full disks hold up, or returns the empty string. A follower of a leader says
+     * nothing, because the others may have finished without it. Only a monitor learns the names of keys.
+     */
+    private String waitingDeletion(NodeStatus status, boolean isMonitor) {
+        KeyInterval range = replica.store().rangeBeingDeleted();
+        boolean lacksSpace = status.leader() < 0
+                ? status.disk().isFull()
+                : replica.published().areDisksFull();
+        if (range == null || !lacksSpace) {
+            return "";
+        }
+        String end = HiddenKeys.contains(range.end()) ? " on" : " up to " + quoted(range.end());
+        return HealthFindings.DELETION_WAITS + ", and until then nobody can read or write "
+                + (isMonitor ? "the keys from " + quoted(range.start()) + end : "its keys");
+    }
+
+    private static String quoted(byte[] key) {
+        return '"' + UserText.escape(ByteString.copyFrom(key)) + '"';
     }
 
     private static String joined(String first, String second) {

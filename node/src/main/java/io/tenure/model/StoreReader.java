@@ -1,5 +1,6 @@
 package io.tenure.model;
 
+import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.ClusterIdentity;
 
@@ -16,6 +17,11 @@ public interface StoreReader {
     /** Whether the key is in a range that is partly deleted, so that nobody may see it. Ask after {@link #find}. */
     default boolean isBeingDeleted(byte[] key) {
         return false;
+    }
+
+    /** Returns the range that is partly deleted, or null. */
+    default KeyInterval rangeBeingDeleted() {
+        return null;
     }
 
     /** Returns a key's hash for {@link #prefetchForReads}. */

@@ -487,7 +487,8 @@ final class RaftAgent implements Stage {
         if (led != null) {
             published.setLedTerm(led);
         }
-        published.shortage().update(now, raft.refusesWrites() || raft.takesOnlyDeletions(), raft.memoryUse());
+        published.setDisksFull(raft.refusesWrites());
+        published.shortage().update(now, published.areDisksFull() || raft.takesOnlyDeletions(), raft.memoryUse());
         published.setStatus(
                 NodeStatus.of(raft, publishedLease, queues.log().disk.get()));
     }

@@ -4,6 +4,7 @@ import io.tenure.cluster.ClusterView;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.StoreReader;
 import io.tenure.model.request.BackupRead;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.model.request.Query;
 import io.tenure.model.request.Reply;
 import io.tenure.model.request.Response;
@@ -77,6 +78,7 @@ public final class GatewayFixture {
     Runnable onFind = () -> {};
     int coreWakeups;
     public long lastTicket;
+    KeyInterval rangeBeingDeleted;
     public Query lastQuery;
     public final Deque<TransactionRequest> transactions = new ArrayDeque<>();
 
@@ -135,6 +137,11 @@ public final class GatewayFixture {
         ring = new ClientRing(1 << 14, limits.valueBytesMax() + 4096);
         replies = new Inbox<>(64, gatewayWakeup);
         StoreReader store = new StoreReader() {
+            @Override
+            public KeyInterval rangeBeingDeleted() {
+                return rangeBeingDeleted;
+            }
+
             @Override
             public long appliedIndex() {
                 return 10;

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.model.request.Response;
 import io.tenure.protocol.AcceptHandshake;
 import io.tenure.protocol.FrameDecoder;
@@ -363,6 +364,20 @@ final class RequestGateTest {
             assertThat(ask(poser, forwarded(Identity.ROOT)).getReason())
                     .isEqualTo("only a node may send a request for another caller");
         }
+    }
+
+    @Test
+    void onlyAMonitorLearnsTheRangeOfADeletionThatWaitsForTheDisksOfFollowers() {
+        ClientRequest.Builder status = request().setStatus(StatusRequest.getDefaultInstance());
+        node.rangeBeingDeleted = KeyInterval.ofPrefix(utf8("app/").toByteArray());
+        assertThat(ask(Identity.MONITOR, status).getStatus().getTrouble()).isEmpty();
+
+        node.published.setDisksFull(true);
+
+        assertThat(ask(Identity.MONITOR, status).getStatus().getTrouble()).contains("deletion waits", "app/");
+        assertThat(ask(identityOf(OTHER), status).getStatus().getTrouble())
+                .contains("deletion waits")
+                .doesNotContain("app");
     }
 
     @Test

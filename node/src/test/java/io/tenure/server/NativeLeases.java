@@ -53,7 +53,8 @@ public record NativeLeases(TenureClient client) {
         return KeyStep.newBuilder().setKind(kind).setKey(LeaseKeys.of(id));
     }
 
-    private long send(KeyStep.Builder step) throws IOException {
+    /** Runs one step, which may name a hidden key. */
+    public long send(KeyStep.Builder step) throws IOException {
         long deadlineNanos = System.nanoTime() + client.options().timeout().toNanos();
         ClientReply reply = sendToLeader(step);
         while (NOT_DONE.contains(reply.getOutcome()) && System.nanoTime() - deadlineNanos < 0) {

@@ -18,6 +18,9 @@ public final class HealthFindings {
     public static final String DISK_SLOW = "diskSlow";
     public static final String FSYNC_MICROS = "fsyncMicros";
 
+    /** The words in a node's trouble for which {@code kv health} prints it. */
+    public static final String DELETION_WAITS = "a large deletion waits for disk space";
+
     /**
      * One faulty link, disk or setting.
      *

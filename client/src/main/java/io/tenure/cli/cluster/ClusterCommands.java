@@ -98,6 +98,7 @@ public final class ClusterCommands {
             } catch (NotDoneException e) {
                 Optional<ClusterStatus> seen = look();
                 seen.map(Diagnosis::ofHealthFindings).ifPresent(this::warn);
+                seen.map(Diagnosis::ofWaitingDeletion).ifPresent(this::warn);
                 Optional<String> several = seen.flatMap(Diagnosis::ofSeveralClusters);
                 Optional<String> unreached = seen.flatMap(Diagnosis::ofUnreachedLeader);
                 if (several.isEmpty() && unreached.isPresent()) {
@@ -124,6 +125,7 @@ public final class ClusterCommands {
             ClusterStatus status = readiness.await(kv.client(), deadlineNanos);
             List<String> problems = readiness.problemsIn(status);
             if (!problems.isEmpty()) {
+                warn(Diagnosis.ofWaitingDeletion(status));
                 return unhealthy(String.join("; ", problems));
             }
             String members = skipped.isEmpty() ? "all members" : "all members except " + skipped;
@@ -138,6 +140,7 @@ public final class ClusterCommands {
             warn(Diagnosis.ofSilentMembers(status));
             warn(Diagnosis.ofVotersWithoutVote(status));
             warn(Diagnosis.ofHealthFindings(status));
+            warn(Diagnosis.ofWaitingDeletion(status));
         }
 
         private void warn(List<String> lines) {

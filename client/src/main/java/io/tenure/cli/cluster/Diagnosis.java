@@ -137,6 +137,17 @@ public final class Diagnosis {
                         report.numbers().getOrDefault(HealthFindings.stateName(member), -1L) == LinkState.CUT.number());
     }
 
+    /** Returns a warning if a node reports a large deletion that waits for disk space. */
+    static List<String> ofWaitingDeletion(ClusterStatus status) {
+        return status.nodes().stream()
+                .flatMap(node -> node.report().stream())
+                .map(ClusterStatus.Report::trouble)
+                .filter(trouble -> trouble.contains(HealthFindings.DELETION_WAITS))
+                .limit(1)
+                .map(trouble -> "warning: " + trouble + ". Free space on the members that 'kv status' shows as full.")
+                .toList();
+    }
+
     /** Returns a warning for each faulty or saturated link, slow disk and conflicting setting. */
     static List<String> ofHealthFindings(ClusterStatus status) {
         Map<Integer, Map<String, Long>> numbers = new HashMap<>();

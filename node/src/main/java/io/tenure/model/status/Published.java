@@ -38,6 +38,8 @@ public final class Published {
     // Replica writes this.
     private volatile boolean quorumReads;
 
+    private volatile boolean areDisksFull;
+
     // ConfirmingNodes writes these.
     private volatile boolean earlyCommit;
 
@@ -71,6 +73,17 @@ public final class Published {
     /** Returns null until the replica has started. */
     public NodeStatus status() {
         return status;
+    }
+
+    /** Whether this node leads, and refuses even deletions because its disk or too many others are full. */
+    public boolean areDisksFull() {
+        return areDisksFull;
+    }
+
+    public void setDisksFull(boolean areFull) {
+        if (areFull != areDisksFull) {
+            areDisksFull = areFull;
+        }
     }
 
     public Shortage shortage() {
