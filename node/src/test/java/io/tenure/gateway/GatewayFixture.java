@@ -79,6 +79,7 @@ public final class GatewayFixture {
     int coreWakeups;
     public long lastTicket;
     KeyInterval rangeBeingDeleted;
+    public long appliedIndex = 10;
     public Query lastQuery;
     public final Deque<TransactionRequest> transactions = new ArrayDeque<>();
 
@@ -144,7 +145,7 @@ public final class GatewayFixture {
 
             @Override
             public long appliedIndex() {
-                return 10;
+                return appliedIndex;
             }
 
             @Override

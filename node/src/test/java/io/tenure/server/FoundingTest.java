@@ -236,7 +236,7 @@ final class FoundingTest {
     }
 
     private static long foundingIdOf(TenureClient client) {
-        client.get("a");
+        client.set("other", ""); // A read can precede the first commit.
         return ClusterIdentity.parse(client.clusterId().orElseThrow()).foundingId();
     }
 

@@ -456,8 +456,16 @@ public final class ClientServer {
 
         /** A client may have connected to an empty node, which has founded or joined a cluster since. */
         private void reportFounding() {
-            long foundingId = awaitsFounding == null ? 0 : gateway.foundingId();
-            if (foundingId != 0) {
+            if (awaitsFounding == null) {
+                return;
+            }
+            boolean isFirstLeader = gateway.leads() && !gateway.hasApplied(1);
+            long foundingId = gateway.foundingId();
+            if (foundingId == 0 && isFirstLeader && awaitsFounding.getFoundingId() != 0) {
+                // Such a leader serves reads before its ID is committed. The client can ask again in a moment.
+                isOfOtherFounding = true;
+                closeChannel();
+            } else if (foundingId != 0) {
                 isOfOtherFounding = ClusterIdentity.areDifferent(foundingId, awaitsFounding.getFoundingId());
                 awaitsFounding = null;
                 replies.add(ClientReply.newBuilder().setFoundingId(foundingId).build());

@@ -36,8 +36,10 @@ import io.tenure.transport.Network;
 import io.tenure.transport.RawConnection;
 import io.tenure.transport.peer.PeerNode;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -115,6 +117,18 @@ class ClientServerTest {
             assertThat(reply.getNodeId()).isEqualTo(1);
             assertThat(reply.getKeyBytesMax()).isEqualTo(KEY_BYTES_MAX);
             assertThat(reply.getValueBytesMax()).isEqualTo(VALUE_BYTES_MAX);
+        }
+    }
+
+    @Test
+    void aFirstLeaderWithoutAFoundingIdServesNoClientThatKnowsOne() throws Exception {
+        onLoop(() -> node.appliedIndex = 0);
+        try (RawConnection client = new RawConnection(server.address())) {
+            client.hello(RawConnection.clientHello().setFoundingId(7).build());
+            client.send(ClientGatewayTest.get(2, "name1"));
+
+            assertThatThrownBy(() -> client.receive(ClientReply.parser()))
+                    .isInstanceOfAny(EOFException.class, SocketException.class);
         }
     }
 
