@@ -441,6 +441,24 @@ final class OneStateTest {
     }
 
     @Test
+    void anImportDoesNotWaitForTheHostsOfATreeThatHasReplacedItsOwn() throws IOException {
+        Path files = Files.createDirectory(directory.resolve("files"));
+        Files.writeString(files.resolve("x"), "new");
+
+        KvRun run = kv(
+                "",
+                once(() -> client.set("a/x", "later")),
+                "import",
+                "--dir=" + files,
+                "--prefix=a/",
+                "--wait-for=hosts/");
+
+        assertThat(run.exitCode()).isEqualTo(4);
+        assertThat(run.err()).contains("the tree was replaced");
+        assertThat(client.get("a/x")).contains("later");
+    }
+
+    @Test
     void anImportThatCannotGuardItsComparisonNeedsPermission() throws IOException {
         fill(10_000, "");
         Path files = Files.createDirectory(directory.resolve("files"));

@@ -21,7 +21,8 @@ public final class ImportOptions {
     @Option(
             names = PrintedCommand.IN_PARTS,
             description =
-                    "With --dir: allow several transactions if one is too small. Hosts can then load a partial state.")
+                    "With --dir: allow several transactions if one is too small. Hosts can then load a partial state,"
+                            + " or a mix with the files of another job.")
     boolean allowsParts;
 
     @Option(names = "--include", paramLabel = "PATTERN", description = "Also import these hidden files, as in '.ht*'.")
