@@ -106,6 +106,7 @@ describe("a secured cluster", () => {
 
   test("the next user does not get the address of the previous one", async () => {
     const leaving = await cluster.addUser("leaving", "--read", "vault/");
+    const next = await cluster.addUser("next", "--read", "app/");
     for (const [token, leave] of [[tokens.ops, (page) => click(page, "Sign out")], [leaving, () => cluster.kv("user", "remove", "leaving")]]) {
       await at("keys?prefix=vault/&key=vault/plan", async (page) => {
         await signIn(page, token);
@@ -113,7 +114,7 @@ describe("a secured cluster", () => {
         await leave(page);
         await page.getByLabel("Token").waitFor();
         assert.doesNotMatch(page.url(), /vault/);
-        await signIn(page, tokens.writer);
+        await signIn(page, next);
         await page.getByRole("link", { name: "app/name" }).waitFor();
       }, /status of 40[13]|ERR_CONNECTION|ERR_EMPTY_RESPONSE/);
     }

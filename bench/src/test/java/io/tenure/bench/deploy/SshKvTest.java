@@ -51,11 +51,10 @@ final class SshKvTest {
 
     @Test
     void aReplacedBackupIsKeptForOneGenerationUnlessItIsCutOff() throws Exception {
-        String onHost = "printf 'tenure-backup 1 a t c\\ntenure-snapshot 2\\nlast %s 1\\n%s\\n'";
         for (int index = 1; index <= 4; index++) {
-            assertThat(run(onHost.formatted(index, index == 3 ? "cut" : "end 0 0123abcd"), "kv backup file")
-                            .exitCode())
-                    .isZero();
+            String onHost = "printf 'tenure-backup 1 a t c\\ntenure-snapshot 2\\nlast %s 1\\n%s\\n'"
+                    .formatted(index, index == 3 ? "cut" : "end 0 0123abcd");
+            assertThat(run(onHost, "kv backup file").exitCode()).isZero();
         }
         assertThat(scratch.resolve("file")).content().contains("last 4");
         assertThat(scratch.resolve("file.previous")).content().contains("last 2");
