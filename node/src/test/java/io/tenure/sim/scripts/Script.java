@@ -349,7 +349,7 @@ public enum Script {
     /** With fsyncs of 800 ms everywhere, the leader stays, and is replaced after a crash. */
     SLOW_DISKS_SERVE_AND_ELECT(LivenessScripts::geo, LivenessScripts::allDisksAreSlow),
     /** Five voters with slow disks do not split their votes again and again. */
-    SLOW_VOTERS_SPLIT(() -> Scenario.shipped(2, Settings.Profile.GEO, 5, 0), LivenessScripts::slowVotersSplit),
+    SLOW_VOTERS_SPLIT(() -> Scenario.shipped(1, Settings.Profile.GEO, 5, 0), LivenessScripts::slowVotersSplit),
     /** A leader with a full disk gives way to a majority of which it reaches only a part. */
     FULL_LEADER_REACHES_ONE_VOTER(LivenessScripts::lan, LivenessScripts::fullLeaderReachesOneVoter),
     /** Transfers on request do not lengthen the wait for a handover by health. */
