@@ -108,6 +108,27 @@ class ServedAgainTest {
     }
 
     @Test
+    void aCrowdDialsItsOnlyAddressAgainAfterThatHasLedToARemovedMember() {
+        network.crowd = 4000;
+        network.offersTunnels = false;
+        network.routes.clear();
+        network.elect(2);
+        network.connectThroughProxy(2, 0);
+        network.settle();
+        network.pass(300_000); // By now, it has tried the advertised addresses.
+
+        network.members.remove(2);
+        network.configurationIndex = 5;
+        for (int steps = 0; steps < 1000 && !network.links.isEmpty(); steps++) {
+            network.pass(100);
+        }
+        assertThat(network.links).isEmpty();
+        network.elect(0);
+        // The crowd's backoff takes 7 s. The next refresh of the members would come later.
+        network.assertServedWithin(7_500, network.read());
+    }
+
+    @Test
     void aCrowdBacksOffFromABalancerWhoseNodesKnowNoLeader() {
         network.crowd = 2000;
         network.routes.clear();
@@ -222,7 +243,7 @@ class ServedAgainTest {
         budget.onRenewal(
                 0, renewal.addConditions(KeyCondition.getDefaultInstance()).build());
         assertThat(budget.nanos() / MILLIS).isEqualTo(1_400);
-        budget.expire(3_001 * MILLIS);
+        budget.expire(3_000 * MILLIS);
         assertThat(budget.nanos() / MILLIS).isEqualTo(10_000);
     }
 
