@@ -125,6 +125,17 @@ public final class SessionTable {
         return birthIndex < tagsLostUpTo ? Answer.SESSION_EXPIRED : Answer.NEW;
     }
 
+    /**
+     * Like {@link #lookup}, for a request that may take several entries, of which only the last has a number as its
+     * receipt. Any other entry is no proof of its end if later ones have lost their request IDs.
+     */
+    public Answer lookupLastPart(long session, long birthIndex, long number) {
+        Answer answer = lookup(session, birthIndex, number);
+        boolean mayHaveLaterParts =
+                answer == Answer.FOUND && foundReceipt.kind() != Receipt.Kind.NUMBER && foundIndex < tagsLostUpTo;
+        return mayHaveLaterParts ? Answer.SESSION_EXPIRED : answer;
+    }
+
     /** Index of the request that {@link #lookup} last found. */
     public long foundIndex() {
         return foundIndex;

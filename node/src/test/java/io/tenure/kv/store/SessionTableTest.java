@@ -101,6 +101,17 @@ class SessionTableTest {
     }
 
     @Test
+    void anEntryBeforeLostRequestIdsIsNotTakenForTheLastPartOfItsRequest() {
+        append(table, 3, SESSION, 1);
+        assertThat(table.lookupLastPart(SESSION, 2, 1)).isEqualTo(Answer.FOUND);
+        table.onTagsLost(5);
+        append(table, 6, SESSION, 2);
+
+        assertThat(table.lookupLastPart(SESSION, 2, 1)).isEqualTo(Answer.SESSION_EXPIRED);
+        assertThat(table.lookupLastPart(SESSION, 2, 2)).isEqualTo(Answer.FOUND);
+    }
+
+    @Test
     void lostRequestIdsExpireSessionsOpenedBeforeTheLoss() {
         append(table, 3, SESSION, 1);
         table.onTagsLost(5);
