@@ -291,11 +291,11 @@ public final class KeyModel {
         Function<ByteString, KeyVersion> stored = key -> seen(key, index, leaseEnds);
         Map<ByteString, KeyVersion> after = new HashMap<>();
         Set<ByteString> written = new HashSet<>();
-        Predicate<KeyCondition> holds = condition -> holds(
-                condition,
-                after.getOrDefault(condition.getKey(), stored.apply(condition.getKey())),
-                written.contains(condition.getKey()),
-                nowMillis);
+        Predicate<KeyCondition> holds = condition -> {
+            KeyVersion key = after.getOrDefault(condition.getKey(), stored.apply(condition.getKey()));
+            return holds(condition, key, written.contains(condition.getKey()), nowMillis)
+                    || isOfScan(condition, key, -at(condition.getKey(), index).getDeadlineMillis(), nowMillis);
+        };
         for (int i = 0; i < request.getConditionsCount(); i++) {
             if (!holds.test(request.getConditions(i))) {
                 return failed(i, stored.apply(request.getConditions(i).getKey()));
@@ -340,6 +340,14 @@ public final class KeyModel {
                         .setFailedKey(key)
                         .build(),
                 Map.of());
+    }
+
+    /** A scan reports an attached key with its lease's whole TTL, and that time matches until the next renewal. */
+    private static boolean isOfScan(KeyCondition condition, KeyVersion key, long ttlMillis, long nowMillis) {
+        return condition.hasDeadlineMillis()
+                && key.getLease() != 0
+                && condition.getDeadlineMillis() > key.getDeadlineMillis()
+                && condition.getDeadlineMillis() <= nowMillis + ttlMillis;
     }
 
     private static boolean holds(KeyCondition condition, KeyVersion key, boolean isJustWritten, long nowMillis) {

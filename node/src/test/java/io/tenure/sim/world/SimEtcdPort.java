@@ -244,10 +244,15 @@ final class SimEtcdPort implements StandInNode {
     @Override
     public void retry(
             Caller caller, TransactionRequest transaction, WriteId id, int timeoutMillis, Consumer<Result> then) {
+        Consumer<Result> noting = result -> {
+            // A retry reports only on its own attempts, but its first one had an unknown outcome.
+            hasLostOutcome |= isForgotten(result);
+            then.accept(result);
+        };
         forward(
                 caller,
                 timeoutMillis,
-                then,
+                noting,
                 deadline -> forwarder.logic().transact(world.now(), transaction, id, deadline, null));
     }
 
@@ -274,12 +279,15 @@ final class SimEtcdPort implements StandInNode {
         forwarder.logic().forwardFor(ForwardedCallers.encode(caller));
         forwarder.onResult(start.applyAsLong(world.now() + timeoutMillis * MILLI), result -> {
             world.trace().addIfKept(world.now(), () -> "port of " + node() + ": " + EtcdReply.describe(result));
-            hasLostOutcome |= result instanceof Result.Failed failed
-                    && failed.writeId() != null
-                    && (failed.refusal() == Outcome.SESSION_EXPIRED || failed.refusal() == Outcome.NUMBER_TOO_OLD);
+            hasLostOutcome |= isForgotten(result) && ((Result.Failed) result).writeId() != null;
             afterPass(() -> then.accept(result));
         });
         forwarder.act();
+    }
+
+    private static boolean isForgotten(Result result) {
+        return result instanceof Result.Failed failed
+                && (failed.refusal() == Outcome.SESSION_EXPIRED || failed.refusal() == Outcome.NUMBER_TOO_OLD);
     }
 
     private void followCluster() {

@@ -433,7 +433,7 @@ public final class SimProcess {
         raftTurnIsOpen &= !isRaft;
         if (isRaft) {
             afterRaftTurn();
-        } else if (thread == historyThread) {
+        } else if (thread == historyThread && world.isInFaultPhase()) {
             // Stay busy, so that log files can be rolled and deleted between the steps of a history read.
             thread.stayBusyUntil(world.now() + 1_000_000);
         } else if (thread == checkThread) {
