@@ -129,11 +129,12 @@ save_backup() {
 # Like kv backup, it keeps a file that has a higher index or term, or is of another cluster.
 # Any other file stays for one generation, unless it is incomplete and would push out an earlier one.
 commit_backup() { # NEW_FILE TARGET
-  local old="" number=1 old_id old_index old_term new_id new_index new_term
+  local old="" number=1 old_id old_index old_term old_founding new_id new_index new_term new_founding
   sync -- "$1"
-  read -r new_id new_index new_term <<< "$(origin_of "$1")"
+  read -r new_id new_index new_term new_founding <<< "$(origin_of "$1")"
   [ ! -f "$2" ] || old="$(origin_of "$2")" || fail "cannot read $2, which may be the last good backup"
-  read -r old_id old_index old_term <<< "$old"
+  read -r old_id old_index old_term old_founding <<< "$old"
+  if [[ -n "$old_founding" && -n "$new_founding" && "$old_founding" != "$new_founding" ]]; then old_id+=" (founded earlier)"; fi
   if [[ -n "$old" && ("$old_id" != "$new_id" || "$old_index" -gt "$new_index" || "$old_term" -gt "$new_term") ]]; then
     while [ -e "$2.kept-$number" ]; do number=$((number + 1)); done
     mv -- "$2" "$2.kept-$number"
@@ -148,7 +149,9 @@ commit_backup() { # NEW_FILE TARGET
   say "The backup is in $2 on this machine."
 }
 
-origin_of() { # FILE: prints the cluster, index and term of a backup, and nothing for another file
-  head -c 512 < "$1" | LC_ALL=C awk 'NR == 1 && $1 == "tenure-backup" { id = $3 }
-    NR == 3 && id != "" && $1 == "last" && $2 ~ /^[0-9]+$/ && $3 ~ /^[0-9]+$/ { print id, $2, $3 }'
+# Prints the cluster, index, term and founding ID of a backup, and nothing for another file.
+# That ID, if there is one, is the fraction of a second in the header's time.
+origin_of() { # FILE
+  head -c 512 < "$1" | LC_ALL=C awk 'NR == 1 && $1 == "tenure-backup" { id = $3; split($4, time, "."); founding = time[2] }
+    NR == 3 && id != "" && $1 == "last" && $2 ~ /^[0-9]+$/ && $3 ~ /^[0-9]+$/ { print id, $2, $3, founding }'
 }

@@ -74,6 +74,18 @@ final class SshKvTest {
         assertThat(Files.exists(scratch.resolve("file.kept-1"))).isEqualTo(isKept);
     }
 
+    @ParameterizedTest
+    @CsvSource({".123456789, true", ".000000042, false", "'', false"})
+    void aBackupOfAnEarlierFoundingIsKept(String founding, boolean isKept) throws Exception {
+        String onHost = "printf 'tenure-backup 1 a 2027-01-01T00:00:00%sZ c\\ntenure-snapshot 2\\nlast %s\\n'";
+        run(onHost.formatted(".000000042", "78 2"), "kv backup file");
+
+        assertThat(run(onHost.formatted(founding, "100 2"), "kv backup file").exitCode())
+                .isZero();
+
+        assertThat(Files.exists(scratch.resolve("file.kept-1"))).isEqualTo(isKept);
+    }
+
     @Test
     void aCommandWhoseConnectionBreaksDoesNotRunAgain() throws Exception {
         Shell broken = run("echo added; exit 255", "kv add counter 1");
