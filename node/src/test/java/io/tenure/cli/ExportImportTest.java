@@ -189,6 +189,14 @@ final class ExportImportTest {
     }
 
     @Test
+    void theEmptyFileOfAKilledExportIsRefused(@TempDir Path files) throws IOException {
+        start(1, "");
+        assertThat(kv("import", Files.createFile(files.resolve("keys.jsonl")).toString()))
+                .isOne();
+        assertThat(err.toString()).contains("the input is empty");
+    }
+
+    @Test
     void aBadLineIsReportedAlthoughTheKeysBeforeItCannotBeWritten() throws IOException {
         start(1, "");
         String reserved = Base64.getEncoder().encodeToString(HiddenKeys.START.toByteArray());

@@ -99,7 +99,9 @@ public final class InitCommand extends Subcommand {
             return Optional.empty();
         }
         if (given.hasData() || !given.silent().isEmpty()) {
-            obstacle = "all given addresses must respond without data: " + String.join(", ", given.silent());
+            obstacle = given.hasData()
+                    ? "one of the given addresses already has data; 'kv status' shows which"
+                    : "all given addresses must respond without data: " + String.join(", ", given.silent());
             return Optional.empty();
         }
         return status.voters().size() == 1 && !allowsSingleMember ? withoutPermission(status) : askAll(routed);

@@ -274,11 +274,11 @@ public final class DirectoryImport {
     /** Fails unless the user has allowed several transactions. {@code cause} is empty, or starts with a space. */
     private void useParts(String cause) throws InvalidInputException {
         if (!options.allowsParts) {
-            throw new InvalidInputException(
-                    "the change of " + differences.size() + " keys does not fit one transaction" + cause
-                            + ", which has at most " + Limits.ATOMIC_KEYS_MAX + " keys and " + limits.valueBytesMax()
-                            + " bytes (limits.valueBytesMax). Add " + PrintedCommand.IN_PARTS
-                            + " if hosts may load a partial state");
+            throw new InvalidInputException("the change of " + differences.size()
+                    + " keys, with its conditions on the unchanged ones, does not fit one transaction" + cause
+                    + ", which has at most " + Limits.ATOMIC_KEYS_MAX + " keys and " + limits.valueBytesMax()
+                    + " bytes (limits.valueBytesMax). Add " + PrintedCommand.IN_PARTS
+                    + " if hosts may load a partial state");
         }
         if (isAtomic) {
             kv.err().println("kv: warning: the change does not fit one transaction, so hosts can load a partial state");
@@ -298,8 +298,11 @@ public final class DirectoryImport {
                     // Two jobs in step would get in each other's way in each round.
                     LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(BACKOFF_NANOS_MAX));
                     compare();
-                    if (round == ROUNDS_MAX && options.allowsParts) {
-                        useParts(" while other clients keep changing the keys");
+                    if (round == ROUNDS_MAX && options.allowsParts && isAtomic) {
+                        kv.err()
+                                .println(
+                                        "kv: warning: other clients keep changing the keys, so hosts can load a partial state");
+                        isAtomic = false;
                     }
                     isDone = differences.isEmpty() || writeOnce();
                 }

@@ -220,7 +220,7 @@ public final class ImportCommand extends Subcommand {
 
     private Source json(InputStream in, boolean isPipe) throws IOException {
         JsonSource keys = new JsonSource(in, allowsEmptyValues);
-        if (isPipe && keys.hasNoBytes()) {
+        if (keys.hasNoBytes()) {
             throw new InvalidInputException("the input is empty, so the command that should write it may have failed");
         }
         return new PrefixedSource(keys, prefix == null ? "" : prefix, isPipe);
