@@ -244,13 +244,11 @@ public final class StateLossFaults {
         isUnnoticed = false;
         informedPeers = List.of();
         operatorIsCalled = false;
-        boolean hasIndex =
-                node.disk.durableContent(node.directory + "/logs.idx") instanceof byte[] records && records.length > 0;
-        if (next == Stage.REJOINING && node.logStart()[0] == 0 && hasIndex) {
+        if (next == Stage.REJOINING && node.logStart()[0] == 0 && !node.lacksFirstRecord()) {
             world.checker().onVotesLost(node);
         } else if (next == Stage.REJOINING) {
             // The metadata records where a compacted log starts. Without it, the node may keep only its snapshot.
-            // Without it and any index record, nothing shows the format of the log.
+            // Without it and the first index record, nothing shows the format of the log.
             world.checker().onStateLost(node);
         } else {
             node.disk.replaceDirectory(node.directory, copy);

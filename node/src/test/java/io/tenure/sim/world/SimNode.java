@@ -11,6 +11,8 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.sim.invariants.LogMirror;
 import io.tenure.sim.invariants.Roster;
 import io.tenure.sim.invariants.Rosters;
+import io.tenure.storage.entry.IndexRecord;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -150,6 +152,21 @@ public final class SimNode {
             first = firstIndex <= index ? Math.max(first, firstIndex) : first;
         }
         return first;
+    }
+
+    /** Whether a log that was never rolled has no intact index record for its first line. */
+    public boolean lacksFirstRecord() {
+        byte[] records = disk.durableContent(directory + "/logs.idx");
+        byte[] text = disk.durableContent(directory + "/logs.txt");
+        if (bytesBeforeCurrent() > 0 || text == null || text.length == 0) {
+            return false;
+        }
+        if (records == null || records.length < IndexRecord.LENGTH) {
+            return true;
+        }
+        IndexRecord first = new IndexRecord();
+        first.readFrom(ByteBuffer.wrap(records), 0);
+        return first.length() <= 0 || first.length() > text.length || !first.checksumMatches(0, text, 0);
     }
 
     /** Returns the first index of a rolled segment, or 0 for any other file. */
