@@ -3,6 +3,7 @@ package io.tenure.protocol;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -73,7 +74,7 @@ public record BackupHeader(String clusterId, Instant time, int foundingTag) {
         }
         try {
             Instant time = fields.length == 5 ? Instant.parse(fields[3]) : null;
-            BackupHeader header = time == null ? null : new BackupHeader(fields[2], time, time.getNano());
+            BackupHeader header = time == null ? null : new BackupHeader(fields[2], time, time.get(ChronoField.NANO_OF_SECOND));
             if (header != null && Arrays.equals(header.toBytes(), line.getBytes(StandardCharsets.ISO_8859_1))) {
                 return header;
             }

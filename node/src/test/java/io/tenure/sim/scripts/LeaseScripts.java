@@ -153,7 +153,7 @@ public final class LeaseScripts {
         SimClient writer = world.client(0);
         SimClient reader = world.client(1);
         // The reader's clock counts only for a lease that has begun after its first request.
-        world.runUntil(() -> false, 2 * world.scenario().heartbeatMillis * MILLI);
+        world.runUntil(() -> false, 2L * world.scenario().heartbeatMillis * MILLI);
         world.filter((from, to, message) -> true);
         world.node(0).clock.changeRate(0);
         world.process(0).wakeAllThreads();
