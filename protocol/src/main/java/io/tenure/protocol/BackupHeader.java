@@ -74,7 +74,8 @@ public record BackupHeader(String clusterId, Instant time, int foundingTag) {
         }
         try {
             Instant time = fields.length == 5 ? Instant.parse(fields[3]) : null;
-            BackupHeader header = time == null ? null : new BackupHeader(fields[2], time, time.get(ChronoField.NANO_OF_SECOND));
+            BackupHeader header =
+                    time == null ? null : new BackupHeader(fields[2], time, time.get(ChronoField.NANO_OF_SECOND));
             if (header != null && Arrays.equals(header.toBytes(), line.getBytes(StandardCharsets.ISO_8859_1))) {
                 return header;
             }
