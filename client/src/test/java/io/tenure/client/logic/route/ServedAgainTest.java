@@ -243,7 +243,7 @@ class ServedAgainTest {
         budget.onRenewal(
                 0, renewal.addConditions(KeyCondition.getDefaultInstance()).build());
         assertThat(budget.nanos() / MILLIS).isEqualTo(1_400);
-        budget.expire(3_000 * MILLIS);
+        budget.expire(3_001 * MILLIS);
         assertThat(budget.nanos() / MILLIS).isEqualTo(10_000);
     }
 
