@@ -1,8 +1,8 @@
 package io.tenure.bench;
 
-import io.tenure.bench.check.CheckHistoryCommand;
 import io.tenure.bench.fault.chaos.ChaosCommand;
 import io.tenure.bench.fault.chaos.FlipsCommand;
+import io.tenure.bench.fault.check.CheckHistoryCommand;
 import io.tenure.bench.fault.clients.ClientsCommand;
 import io.tenure.bench.fault.clients.EtcdFleetCommand;
 import io.tenure.bench.fault.clients.IdleCommand;
@@ -13,7 +13,7 @@ import io.tenure.bench.fault.ports.HttpCounterCommand;
 import io.tenure.bench.fault.scenarios.ScenariosCommand;
 import io.tenure.bench.fault.security.SecurityCommand;
 import io.tenure.bench.fault.transactions.TransactionsCommand;
-import io.tenure.bench.load.LoadCommand;
+import io.tenure.bench.harness.load.LoadCommand;
 import io.tenure.bench.measure.BenchmarksCompareCommand;
 import io.tenure.bench.measure.DeadFollowerCommand;
 import io.tenure.bench.measure.baseline.EchoCommand;

@@ -1,5 +1,5 @@
 /**
- * The {@code bench.jar} command. Measurements are in {@code measure} and {@code jmh}, and fault tests are in
- * {@code fault}.
+ * The {@code bench.jar} command. Measurements are in {@code measure}, and fault runs in {@code fault}. Both build on
+ * {@code harness}.
  */
 package io.tenure.bench;

@@ -2,9 +2,9 @@ package io.tenure.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.harness.process.Directories;
+import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.bench.measure.Programs;
-import io.tenure.bench.process.Directories;
-import io.tenure.bench.process.NodeProcess;
 import io.tenure.transport.FreePorts;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure;
 
-import io.tenure.bench.jmh.ResultComparison;
+import io.tenure.bench.measure.jmh.ResultComparison;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure;
 
-import io.tenure.bench.process.NodeProcess;
+import io.tenure.bench.harness.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

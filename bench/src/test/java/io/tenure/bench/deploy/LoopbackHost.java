@@ -1,6 +1,6 @@
 package io.tenure.bench.deploy;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.transport.FreePorts;

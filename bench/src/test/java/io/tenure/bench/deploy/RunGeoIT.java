@@ -3,7 +3,7 @@ package io.tenure.bench.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.tenure.bench.readme;
 
 import io.tenure.bench.Bench;
-import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.harness.process.ClassArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.tenure.bench.readme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.manual.Markdown;

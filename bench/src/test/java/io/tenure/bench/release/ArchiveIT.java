@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
 import io.tenure.bench.deploy.EtcdEndpoints;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.readme.Shell;
 import io.tenure.manual.Markdown;
 import io.tenure.protocol.TenureVersion;

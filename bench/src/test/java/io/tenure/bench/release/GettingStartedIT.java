@@ -3,7 +3,7 @@ package io.tenure.bench.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.readme.DefaultPorts;
 import io.tenure.bench.readme.Shell;
 import io.tenure.transport.FreePorts;

@@ -1,6 +1,6 @@
 package io.tenure.testkit;
 
-import io.tenure.bench.process.NodeProcess;
+import io.tenure.bench.harness.process.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;

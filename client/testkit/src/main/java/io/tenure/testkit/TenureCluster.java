@@ -1,6 +1,6 @@
 package io.tenure.testkit;
 
-import io.tenure.bench.process.NodeProcess;
+import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import java.io.IOException;

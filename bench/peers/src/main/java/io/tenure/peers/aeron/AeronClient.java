@@ -2,7 +2,7 @@ package io.tenure.peers.aeron;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
-import io.tenure.bench.load.Target;
+import io.tenure.bench.harness.load.Target;
 import io.tenure.bench.measure.compare.ComparedClient;
 import io.tenure.peers.ClusterLayout;
 import java.util.List;

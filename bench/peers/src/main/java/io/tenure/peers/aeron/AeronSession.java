@@ -6,7 +6,7 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
-import io.tenure.bench.load.Target;
+import io.tenure.bench.harness.load.Target;
 import io.tenure.peers.ClusterLayout;
 import io.tenure.peers.MapRequest;
 import java.io.IOException;

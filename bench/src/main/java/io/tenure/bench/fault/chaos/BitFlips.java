@@ -1,14 +1,14 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.check.ClusterCheck;
-import io.tenure.bench.check.OperationRecorder;
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.TenureTarget;
-import io.tenure.bench.load.Workload;
-import io.tenure.bench.process.LogArchive;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.fault.check.ClusterCheck;
+import io.tenure.bench.fault.check.OperationRecorder;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.TenureTarget;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.LogArchive;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.history.History;
 import java.io.IOException;
 import java.time.Duration;

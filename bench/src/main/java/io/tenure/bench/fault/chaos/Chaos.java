@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.check.OperationRecorder;
+import io.tenure.bench.fault.check.OperationRecorder;
 import io.tenure.bench.fault.etcd.EtcdClients;
 import io.tenure.bench.fault.transactions.MixedLoad;
-import io.tenure.bench.process.LogArchive;
+import io.tenure.bench.harness.process.LogArchive;
 import io.tenure.client.ClientOptions;
 import io.tenure.history.History;
 import java.io.IOException;

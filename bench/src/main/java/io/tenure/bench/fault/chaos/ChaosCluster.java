@@ -1,10 +1,10 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.process.ClusterCertificates;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.NodeEnvironment;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.relay.RelayNet;
+import io.tenure.bench.harness.process.ClusterCertificates;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.NodeEnvironment;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.relay.RelayNet;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.check.ClusterCheck;
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.fault.check.ClusterCheck;
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.history.HistoryFile;
 import io.tenure.history.Operation;
 import java.io.BufferedWriter;

@@ -1,12 +1,12 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.check.OperationRecorder;
+import io.tenure.bench.fault.check.OperationRecorder;
 import io.tenure.bench.fault.failover.PinnedReader;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.LogArchive;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ProcessCluster.Leader;
-import io.tenure.bench.relay.RelayNet;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.LogArchive;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ProcessCluster.Leader;
+import io.tenure.bench.harness.relay.RelayNet;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.fault.etcd.EtcdClients;
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.OldSdk;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.Workload;
-import io.tenure.bench.process.ClusterCertificates;
-import io.tenure.bench.process.LogText;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.OldSdk;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.ClusterCertificates;
+import io.tenure.bench.harness.process.LogText;
 import io.tenure.client.ReadMode;
 import java.io.IOException;
 import java.util.ArrayList;

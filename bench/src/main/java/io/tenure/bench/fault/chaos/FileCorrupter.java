@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.process.LogText;
+import io.tenure.bench.harness.process.LogText;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.NodeOutput;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.NodeOutput;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.protocol.proto.NodeStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.check.ClusterCheck;
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.fault.check.ClusterCheck;
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.history.Operation;
 import java.io.IOException;
 import java.util.List;

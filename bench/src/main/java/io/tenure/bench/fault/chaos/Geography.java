@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.chaos;
 
+import io.tenure.bench.harness.relay.RelayNet;
 import io.tenure.bench.measure.geo.network.Matrix;
-import io.tenure.bench.relay.RelayNet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.fault.failover.PinnedReader;
-import io.tenure.bench.process.ProcessCluster.Leader;
-import io.tenure.bench.relay.Cut;
-import io.tenure.bench.relay.LinkConditions;
+import io.tenure.bench.harness.process.ProcessCluster.Leader;
+import io.tenure.bench.harness.relay.Cut;
+import io.tenure.bench.harness.relay.LinkConditions;
 import java.io.IOException;
 import java.time.Duration;
 

@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.NodeOutput;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ReadLeases;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.NodeOutput;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ReadLeases;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;

@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.fault.failover.PinnedReader;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ProcessCluster.Leader;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ProcessCluster.Leader;
 import java.io.IOException;
 import java.util.List;
 

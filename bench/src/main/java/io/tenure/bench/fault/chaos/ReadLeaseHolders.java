@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.fault.failover.PinnedReader;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ReadLeases;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ReadLeases;
 import io.tenure.protocol.proto.ReadMode;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.chaos;
 
+import io.tenure.bench.harness.process.ClusterOptions;
 import io.tenure.bench.measure.geo.network.Matrix;
-import io.tenure.bench.process.ClusterOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

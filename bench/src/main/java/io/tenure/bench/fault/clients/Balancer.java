@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.clients;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.NodeProcess;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.NodeProcess;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.transport.FreePorts;
 import java.io.File;
 import java.io.IOException;

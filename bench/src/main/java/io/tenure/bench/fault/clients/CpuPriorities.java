@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.clients;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,17 +1,17 @@
 package io.tenure.bench.fault.clients;
 
-import io.tenure.bench.load.ReportPage;
-import io.tenure.bench.load.Rounded;
+import io.tenure.bench.harness.load.ReportPage;
+import io.tenure.bench.harness.load.Rounded;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.JvmOptions;
+import io.tenure.bench.harness.process.NodeProcess;
+import io.tenure.bench.harness.process.ProcessOptions;
 import io.tenure.bench.measure.Programs;
 import io.tenure.bench.measure.Progress;
 import io.tenure.bench.measure.etcd.EtcdCluster;
 import io.tenure.bench.measure.etcd.Store;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
-import io.tenure.bench.process.NodeProcess;
-import io.tenure.bench.process.ProcessOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

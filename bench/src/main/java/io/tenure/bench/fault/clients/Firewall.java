@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.clients;
 
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.NodeEnvironment;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.NodeEnvironment;
+import io.tenure.bench.harness.process.ProcessCluster;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.clients;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;

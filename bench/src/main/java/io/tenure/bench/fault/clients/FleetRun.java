@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.clients;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.TransferResult;

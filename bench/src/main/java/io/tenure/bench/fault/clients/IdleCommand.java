@@ -1,14 +1,14 @@
 package io.tenure.bench.fault.clients;
 
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterCertificates;
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.Footprint;
+import io.tenure.bench.harness.process.JvmOptions;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ProcessOptions;
 import io.tenure.bench.measure.Programs;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterCertificates;
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.Footprint;
-import io.tenure.bench.process.JvmOptions;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ProcessOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.clients;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ThreadState;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ThreadState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

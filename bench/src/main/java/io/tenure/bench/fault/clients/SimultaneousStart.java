@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.clients;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

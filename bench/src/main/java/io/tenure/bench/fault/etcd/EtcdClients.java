@@ -2,10 +2,10 @@ package io.tenure.bench.fault.etcd;
 
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.EmptyRequest;
-import io.tenure.bench.check.Violations;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.LogText;
+import io.tenure.bench.fault.check.Violations;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.LogText;
 import io.tenure.protocol.tls.Dialer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.protocol.Spans;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.tenure.api.etcd.client.GrpcException;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
-import io.tenure.bench.load.Target;
+import io.tenure.bench.harness.load.Target;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;

@@ -1,13 +1,13 @@
 package io.tenure.bench.fault.failover;
 
-import io.tenure.bench.check.OperationRecorder;
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.TenureTarget;
-import io.tenure.bench.load.Workload;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.fault.check.OperationRecorder;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.TenureTarget;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.history.History;
 import java.io.IOException;
 import java.util.ArrayList;

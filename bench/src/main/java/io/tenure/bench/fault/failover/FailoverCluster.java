@@ -1,13 +1,13 @@
 package io.tenure.bench.fault.failover;
 
-import io.tenure.bench.check.ClusterCheck;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.LogArchive;
-import io.tenure.bench.process.NodeEnvironment;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.relay.Cut;
-import io.tenure.bench.relay.LinkConditions;
-import io.tenure.bench.relay.RelayNet;
+import io.tenure.bench.fault.check.ClusterCheck;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.LogArchive;
+import io.tenure.bench.harness.process.NodeEnvironment;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.relay.Cut;
+import io.tenure.bench.harness.relay.LinkConditions;
+import io.tenure.bench.harness.relay.RelayNet;
 import io.tenure.history.History;
 import java.io.IOException;
 import java.time.Duration;

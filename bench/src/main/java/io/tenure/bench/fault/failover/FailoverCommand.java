@@ -1,11 +1,11 @@
 package io.tenure.bench.fault.failover;
 
-import io.tenure.bench.check.ClusterCheck;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
-import io.tenure.bench.process.ProcessOptions;
+import io.tenure.bench.fault.check.ClusterCheck;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.JvmOptions;
+import io.tenure.bench.harness.process.ProcessOptions;
 import io.tenure.history.HistoryFile;
 import io.tenure.history.Operation;
 import java.io.BufferedWriter;

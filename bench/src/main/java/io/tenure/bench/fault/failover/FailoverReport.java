@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.failover;
 
-import io.tenure.bench.load.Median;
+import io.tenure.bench.harness.load.Median;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.failover;
 
-import io.tenure.bench.process.ProcessCluster.Leader;
+import io.tenure.bench.harness.process.ProcessCluster.Leader;
 
 /**
  * One round of a scenario.

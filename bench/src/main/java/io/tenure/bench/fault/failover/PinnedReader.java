@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.failover;
 
 import com.google.protobuf.ByteString;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.NodeConnection;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.NodeConnection;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.history.Operation;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;

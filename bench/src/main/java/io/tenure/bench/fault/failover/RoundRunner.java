@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.failover;
 
-import io.tenure.bench.check.OperationRecorder;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ProcessCluster.Leader;
+import io.tenure.bench.fault.check.OperationRecorder;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ProcessCluster.Leader;
 import io.tenure.client.TenureClient;
 import java.io.IOException;
 import java.time.Duration;

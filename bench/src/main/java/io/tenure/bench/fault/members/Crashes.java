@@ -1,13 +1,13 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.LogText;
-import io.tenure.bench.process.NodeEnvironment;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.relay.Cut;
-import io.tenure.bench.relay.LinkConditions;
-import io.tenure.bench.relay.RelayNet;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.LogText;
+import io.tenure.bench.harness.process.NodeEnvironment;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.relay.Cut;
+import io.tenure.bench.harness.relay.LinkConditions;
+import io.tenure.bench.harness.relay.RelayNet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.bench.check.ClusterCheck;
-import io.tenure.bench.check.OperationRecorder;
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.TenureTarget;
-import io.tenure.bench.load.Workload;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.LogArchive;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.fault.check.ClusterCheck;
+import io.tenure.bench.fault.check.OperationRecorder;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.TenureTarget;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.LogArchive;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;

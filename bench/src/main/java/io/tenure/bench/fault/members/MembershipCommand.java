@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.bench.check.ClusterCheck;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
-import io.tenure.bench.process.ProcessOptions;
+import io.tenure.bench.fault.check.ClusterCheck;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.JvmOptions;
+import io.tenure.bench.harness.process.ProcessOptions;
 import io.tenure.client.TenureException;
 import java.io.IOException;
 import java.nio.file.Files;

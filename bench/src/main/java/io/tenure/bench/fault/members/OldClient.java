@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterPlan.CommandResult;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterPlan.CommandResult;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.bench.process.NodeEnvironment;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.relay.LinkConditions;
-import io.tenure.bench.relay.RelayNet;
+import io.tenure.bench.harness.process.NodeEnvironment;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.relay.LinkConditions;
+import io.tenure.bench.harness.relay.RelayNet;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.ProcessCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.tenure.bench.fault.members;
 
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.OldSdk;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.ClusterPlan.CommandResult;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.SnapshotText;
-import io.tenure.bench.process.Transfers;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.OldSdk;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.ClusterPlan.CommandResult;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.SnapshotText;
+import io.tenure.bench.harness.process.Transfers;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;

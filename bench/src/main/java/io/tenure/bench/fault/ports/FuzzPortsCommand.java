@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.ports;
 
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ProcessOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ProcessOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.ports;
 
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.fuzz.FramedBytes;
 import io.tenure.fuzz.HarmlessPeerFrames;
 import io.tenure.protocol.ProtocolVersion;

@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.scenarios;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ProcessCluster.Leader;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ProcessCluster.Leader;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;

@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.scenarios;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.tenure.bench.fault.security;
 
 import io.tenure.bench.fault.members.LoadedCluster;
-import io.tenure.bench.process.AllPorts;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterCertificates;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.NodeOutput;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.Transfers;
+import io.tenure.bench.harness.process.AllPorts;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterCertificates;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.NodeOutput;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.Transfers;
 import io.tenure.client.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;

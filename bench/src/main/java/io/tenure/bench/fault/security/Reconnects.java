@@ -1,10 +1,10 @@
 package io.tenure.bench.fault.security;
 
 import io.tenure.bench.fault.members.LoadedCluster;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterCertificates;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterCertificates;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;

@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.security;
 
 import io.tenure.api.redis.RespClient;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterCertificates;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterCertificates;
 import io.tenure.client.security.Credentials;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,10 +1,10 @@
 package io.tenure.bench.fault.security;
 
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.JvmOptions;
+import io.tenure.bench.harness.process.ProcessOptions;
 import io.tenure.bench.measure.builds.TlsCost;
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
-import io.tenure.bench.process.ProcessOptions;
 import io.tenure.client.TenureException;
 import java.io.IOException;
 import java.nio.file.Files;

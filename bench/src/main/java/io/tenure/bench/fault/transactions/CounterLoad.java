@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.check.Version;
-import io.tenure.bench.check.Violations;
+import io.tenure.bench.fault.check.Version;
+import io.tenure.bench.fault.check.Violations;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.Step;

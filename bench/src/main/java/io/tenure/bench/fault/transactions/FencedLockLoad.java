@@ -1,8 +1,8 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.check.Version;
-import io.tenure.bench.check.Violations;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.fault.check.Version;
+import io.tenure.bench.fault.check.Violations;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.KeyRange;
 import io.tenure.client.OutcomeUnknownException;

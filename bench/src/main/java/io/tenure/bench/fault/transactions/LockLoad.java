@@ -1,10 +1,10 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.check.Exchange;
-import io.tenure.bench.check.KeyRequest;
-import io.tenure.bench.check.Version;
-import io.tenure.bench.check.Violations;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.fault.check.Exchange;
+import io.tenure.bench.fault.check.KeyRequest;
+import io.tenure.bench.fault.check.Version;
+import io.tenure.bench.fault.check.Violations;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.client.TenureClient;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;

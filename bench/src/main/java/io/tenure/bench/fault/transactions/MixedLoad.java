@@ -1,13 +1,13 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.check.ClusterCheck;
-import io.tenure.bench.check.Version;
-import io.tenure.bench.check.Violations;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.LogArchive;
-import io.tenure.bench.process.LogLine;
-import io.tenure.bench.process.LogText;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.fault.check.ClusterCheck;
+import io.tenure.bench.fault.check.Version;
+import io.tenure.bench.fault.check.Violations;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.LogArchive;
+import io.tenure.bench.harness.process.LogLine;
+import io.tenure.bench.harness.process.LogText;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;

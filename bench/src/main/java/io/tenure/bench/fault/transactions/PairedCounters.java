@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.check.Version;
-import io.tenure.bench.check.Violations;
+import io.tenure.bench.fault.check.Version;
+import io.tenure.bench.fault.check.Violations;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.ReadResult;
 import io.tenure.client.Step;

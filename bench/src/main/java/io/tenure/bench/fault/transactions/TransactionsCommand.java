@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

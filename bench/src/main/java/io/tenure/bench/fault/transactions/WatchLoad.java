@@ -1,9 +1,9 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.check.Version;
-import io.tenure.bench.check.Violations;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.fault.check.Version;
+import io.tenure.bench.fault.check.Violations;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.client.Changes;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;

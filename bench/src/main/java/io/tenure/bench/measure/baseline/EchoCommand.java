@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.baseline;
 
-import io.tenure.bench.process.Directories;
+import io.tenure.bench.harness.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.bigdata;
 
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ThreadState;
 import io.tenure.bench.measure.baseline.FsyncBaseline;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ThreadState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

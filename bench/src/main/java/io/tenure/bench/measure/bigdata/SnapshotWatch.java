@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.bigdata;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

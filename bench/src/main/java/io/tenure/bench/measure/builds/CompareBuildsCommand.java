@@ -1,10 +1,10 @@
 package io.tenure.bench.measure.builds;
 
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.JvmOptions;
+import io.tenure.bench.harness.process.ProcessOptions;
 import io.tenure.bench.measure.builds.FigureResult.Round;
 import io.tenure.bench.measure.builds.FigureResult.Verdict;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
-import io.tenure.bench.process.ProcessOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.builds;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.HeapAllocation;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.HeapAllocation;
+import io.tenure.bench.harness.process.ProcessCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.builds;
 
-import io.tenure.bench.load.Median;
+import io.tenure.bench.harness.load.Median;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

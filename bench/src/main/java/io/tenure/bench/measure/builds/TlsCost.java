@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.builds;
 
-import io.tenure.bench.load.Median;
+import io.tenure.bench.harness.load.Median;
+import io.tenure.bench.harness.process.ClusterCertificates;
+import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.measure.builds.FigureResult.Round;
-import io.tenure.bench.process.ClusterCertificates;
-import io.tenure.bench.process.ClusterPlan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

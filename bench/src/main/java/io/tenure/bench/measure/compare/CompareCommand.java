@@ -1,11 +1,11 @@
 package io.tenure.bench.measure.compare;
 
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.Directories;
+import io.tenure.bench.harness.process.JvmOptions;
 import io.tenure.bench.measure.Programs;
 import io.tenure.bench.measure.Progress;
 import io.tenure.bench.measure.RunDirectory;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.Directories;
-import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

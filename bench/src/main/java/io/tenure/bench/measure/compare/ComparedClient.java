@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Target;
+import io.tenure.bench.harness.load.Target;
 import java.io.IOException;
 
 /** A client of a system that is compared. */

@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.compare;
 
+import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.bench.measure.ProcessGroup;
 import io.tenure.bench.measure.RunDirectory;
-import io.tenure.bench.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

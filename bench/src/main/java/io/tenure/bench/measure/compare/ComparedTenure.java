@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.NodeProcess;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.NodeProcess;
+import io.tenure.bench.harness.process.ProcessCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;

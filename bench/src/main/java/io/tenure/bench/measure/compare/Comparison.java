@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.Directories;
 import io.tenure.bench.measure.baseline.FsyncBaseline;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

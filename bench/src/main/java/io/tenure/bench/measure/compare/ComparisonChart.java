@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Charts;
-import io.tenure.bench.load.Rounded;
+import io.tenure.bench.harness.load.Charts;
+import io.tenure.bench.harness.load.Rounded;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

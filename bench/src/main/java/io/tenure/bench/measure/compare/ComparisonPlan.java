@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.Workload;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Median;
+import io.tenure.bench.harness.load.Median;
 import io.tenure.bench.measure.baseline.FsyncBaseline;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Median;
-import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.harness.load.Median;
+import io.tenure.bench.harness.load.ReportPage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

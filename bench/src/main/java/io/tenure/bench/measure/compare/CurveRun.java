@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Charts;
-import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.harness.load.Charts;
+import io.tenure.bench.harness.load.ReportPage;
+import io.tenure.bench.harness.process.Directories;
 import io.tenure.bench.measure.Progress;
-import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.TenureTarget;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.TenureTarget;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

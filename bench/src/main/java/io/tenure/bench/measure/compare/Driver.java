@@ -1,15 +1,15 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.check.Outage;
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.LoadReport;
-import io.tenure.bench.load.LoadRun;
-import io.tenure.bench.load.Preload;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.Workload;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.fault.check.Outage;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.LoadReport;
+import io.tenure.bench.harness.load.LoadRun;
+import io.tenure.bench.harness.load.Preload;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.history.Operation;
 import java.io.BufferedReader;
 import java.io.IOException;

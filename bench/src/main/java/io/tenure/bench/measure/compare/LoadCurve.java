@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Charts;
-import io.tenure.bench.load.ReportPage;
-import io.tenure.bench.load.Rounded;
+import io.tenure.bench.harness.load.Charts;
+import io.tenure.bench.harness.load.ReportPage;
+import io.tenure.bench.harness.load.Rounded;
 import io.tenure.bench.measure.Progress;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.compare;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.tenure.bench.harness.process.Directories;
 import io.tenure.bench.measure.baseline.Pauses;
-import io.tenure.bench.process.Directories;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.harness.load.ReportPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.process.Footprint;
-import io.tenure.bench.process.HeapAllocation;
-import io.tenure.bench.process.ThreadState;
+import io.tenure.bench.harness.process.Footprint;
+import io.tenure.bench.harness.process.HeapAllocation;
+import io.tenure.bench.harness.process.ThreadState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.KeyDistribution;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.ValueKind;
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.KeyDistribution;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.ValueKind;
+import io.tenure.bench.harness.load.Workload;
 
 /**
  * The values of a workload. Large values have so few keys that they fit into the heap of every system, and all kinds of

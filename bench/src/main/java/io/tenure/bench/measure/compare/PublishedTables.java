@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.ReportPage;
-import io.tenure.bench.load.Rounded;
+import io.tenure.bench.harness.load.ReportPage;
+import io.tenure.bench.harness.load.Rounded;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

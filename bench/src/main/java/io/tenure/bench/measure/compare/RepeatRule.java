@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.harness.load.ReportPage;
 import io.tenure.bench.measure.Progress;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.ClusterCertificates;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.JvmOptions;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.bench.measure.Programs;
-import io.tenure.bench.process.ClusterCertificates;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
-import io.tenure.bench.process.ProcessCluster;
 import io.tenure.client.security.Credentials;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.transport.FreePorts;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.harness.process.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

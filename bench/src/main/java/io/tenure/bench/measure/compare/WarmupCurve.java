@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.load.Charts;
-import io.tenure.bench.load.Median;
-import io.tenure.bench.load.ReportPage;
-import io.tenure.bench.load.Rounded;
+import io.tenure.bench.harness.load.Charts;
+import io.tenure.bench.harness.load.Median;
+import io.tenure.bench.harness.load.ReportPage;
+import io.tenure.bench.harness.load.Rounded;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

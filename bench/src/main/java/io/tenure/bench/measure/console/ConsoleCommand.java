@@ -1,16 +1,16 @@
 package io.tenure.bench.measure.console;
 
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.LoadRun;
-import io.tenure.bench.load.Median;
-import io.tenure.bench.load.Preload;
-import io.tenure.bench.load.TenureTarget;
-import io.tenure.bench.load.Workload;
-import io.tenure.bench.process.AllPorts;
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.LoadRun;
+import io.tenure.bench.harness.load.Median;
+import io.tenure.bench.harness.load.Preload;
+import io.tenure.bench.harness.load.TenureTarget;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.AllPorts;
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.JvmOptions;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import com.google.protobuf.MessageLite;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.PutRequest;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.etcd;
 
-import io.tenure.bench.load.Median;
-import io.tenure.bench.load.ReportPage;
-import io.tenure.bench.load.Rounded;
+import io.tenure.bench.harness.load.Median;
+import io.tenure.bench.harness.load.ReportPage;
+import io.tenure.bench.harness.load.Rounded;
 import io.tenure.bench.measure.Progress;
 import io.tenure.bench.measure.etcd.ClusterRun.Window;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.tenure.bench.measure.etcd;
 
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.PutRequest;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.NodeProcess;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.NodeProcess;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,11 +1,11 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.KeyDistribution;
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.KeyDistribution;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.Workload;
 import io.tenure.bench.measure.geo.network.Wan;
 import java.io.IOException;
 import java.util.List;

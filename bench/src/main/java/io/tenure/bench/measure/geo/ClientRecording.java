@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.history.Operation;
 import java.io.IOException;
 import java.nio.file.Files;

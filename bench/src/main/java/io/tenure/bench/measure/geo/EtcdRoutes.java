@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.EtcdTarget;
-import io.tenure.bench.load.Target;
+import io.tenure.bench.harness.load.EtcdTarget;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.measure.geo.network.Wan;
-import io.tenure.bench.process.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.Workload;
 import io.tenure.bench.measure.geo.network.LowerBound;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;

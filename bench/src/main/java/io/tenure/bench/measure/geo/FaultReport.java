@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Median;
-import io.tenure.bench.load.ReportPage;
-import io.tenure.bench.load.Rounded;
+import io.tenure.bench.harness.load.Median;
+import io.tenure.bench.harness.load.ReportPage;
+import io.tenure.bench.harness.load.Rounded;
 import io.tenure.bench.measure.geo.FaultTimeline.Impact;
 import io.tenure.bench.measure.geo.network.RttTable;
 import java.util.ArrayList;

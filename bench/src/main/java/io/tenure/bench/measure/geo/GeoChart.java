@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Charts;
+import io.tenure.bench.harness.load.Charts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.tenure.bench.measure.geo;
 
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.Directories;
+import io.tenure.bench.harness.process.JvmOptions;
 import io.tenure.bench.measure.Programs;
 import io.tenure.bench.measure.Progress;
 import io.tenure.bench.measure.compare.Machine;
@@ -7,9 +10,6 @@ import io.tenure.bench.measure.geo.network.EchoTrips;
 import io.tenure.bench.measure.geo.network.Matrix;
 import io.tenure.bench.measure.geo.network.RttTable;
 import io.tenure.bench.measure.geo.network.Wan;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.Directories;
-import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

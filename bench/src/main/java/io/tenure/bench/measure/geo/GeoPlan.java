@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.KeyDistribution;
-import io.tenure.bench.load.LoadPlan;
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.KeyDistribution;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.Workload;
 import java.util.List;
 
 /**

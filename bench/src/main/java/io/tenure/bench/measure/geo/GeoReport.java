@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.harness.load.ReportPage;
 import io.tenure.bench.measure.geo.network.RttTable;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Target;
+import io.tenure.bench.harness.load.Target;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.LoadReport;
-import io.tenure.bench.load.LoadRun;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.TenureTarget;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ReadLeases;
+import io.tenure.bench.harness.load.LoadReport;
+import io.tenure.bench.harness.load.LoadRun;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.TenureTarget;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ReadLeases;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;

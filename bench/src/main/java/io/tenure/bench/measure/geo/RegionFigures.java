@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.LoadReport;
+import io.tenure.bench.harness.load.LoadReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,12 +1,12 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.LoadReport;
-import io.tenure.bench.load.LoadRun;
-import io.tenure.bench.load.Preload;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.Workload;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ReadLeases;
+import io.tenure.bench.harness.load.LoadReport;
+import io.tenure.bench.harness.load.LoadRun;
+import io.tenure.bench.harness.load.Preload;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ReadLeases;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.HostPort;
 import java.io.IOException;

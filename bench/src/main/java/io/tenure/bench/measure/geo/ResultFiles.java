@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Charts;
-import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.harness.load.Charts;
+import io.tenure.bench.harness.load.ReportPage;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.TenureClient;
 import io.tenure.replica.placement.LeaderChoice;

@@ -1,14 +1,14 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Latencies;
-import io.tenure.bench.load.Load;
-import io.tenure.bench.load.LoadReport;
-import io.tenure.bench.load.LoadRun;
-import io.tenure.bench.load.Preload;
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.Load;
+import io.tenure.bench.harness.load.LoadReport;
+import io.tenure.bench.harness.load.LoadRun;
+import io.tenure.bench.harness.load.Preload;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.Workload;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.measure.geo.network.Wan;
-import io.tenure.bench.process.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Target;
-import io.tenure.bench.load.TenureTarget;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.TenureTarget;
+import io.tenure.bench.harness.process.AllPorts;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterCertificates;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.NodeEnvironment;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ReadLeases;
 import io.tenure.bench.measure.geo.network.Wan;
-import io.tenure.bench.process.AllPorts;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterCertificates;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.NodeEnvironment;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.ReadLeases;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.NotDoneException;

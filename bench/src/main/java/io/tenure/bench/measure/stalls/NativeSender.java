@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.stalls;
 
-import io.tenure.bench.process.NodeConnection;
+import io.tenure.bench.harness.process.NodeConnection;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;

@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.stalls;
 
-import io.tenure.bench.process.AllPorts;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.AllPorts;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.proto.NodeStatus;

@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.stalls;
 
-import io.tenure.bench.process.ClusterOptions;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.JvmOptions;
+import io.tenure.bench.harness.process.ClusterOptions;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.JvmOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -21,7 +21,7 @@ import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
-import io.tenure.bench.load.ValueKind;
+import io.tenure.bench.harness.load.ValueKind;
 import io.tenure.bench.measure.etcd.Requests;
 import io.tenure.client.Condition;
 import io.tenure.client.KeyRange;

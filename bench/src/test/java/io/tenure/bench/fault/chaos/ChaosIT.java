@@ -2,9 +2,9 @@ package io.tenure.bench.fault.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.process.ClassArchive;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.ClassArchive;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.tenure.bench.fault.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClassArchive;
-import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClassArchive;
+import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.history.History;
 import io.tenure.history.Operation;
 import java.nio.file.Path;

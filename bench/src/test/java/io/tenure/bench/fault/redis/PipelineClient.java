@@ -1,7 +1,7 @@
 package io.tenure.bench.fault.redis;
 
 import io.tenure.api.redis.RespClient;
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import io.tenure.history.Operation.Outcome;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
 import io.tenure.bench.fault.redis.PipelineClient.RecordedReply;
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClassArchive;
-import io.tenure.bench.process.ProcessCluster;
-import io.tenure.bench.process.Transfers;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClassArchive;
+import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.Transfers;
 import io.tenure.client.TenureClient;
 import io.tenure.history.History;
 import io.tenure.history.Linearizability;

@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.redis;
 
-import io.tenure.bench.process.NodeEnvironment;
+import io.tenure.bench.harness.process.NodeEnvironment;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.util.List;

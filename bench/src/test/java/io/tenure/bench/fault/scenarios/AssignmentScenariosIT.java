@@ -2,8 +2,8 @@ package io.tenure.bench.fault.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.process.ClassArchive;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.ClassArchive;
+import io.tenure.bench.harness.process.ProcessCluster;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;

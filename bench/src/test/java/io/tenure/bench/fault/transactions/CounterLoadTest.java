@@ -2,8 +2,8 @@ package io.tenure.bench.fault.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.check.Version;
-import io.tenure.bench.check.Violations;
+import io.tenure.bench.fault.check.Version;
+import io.tenure.bench.fault.check.Violations;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

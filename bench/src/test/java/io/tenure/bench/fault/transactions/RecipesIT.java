@@ -2,11 +2,11 @@ package io.tenure.bench.fault.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClassArchive;
-import io.tenure.bench.process.ClusterPlan;
-import io.tenure.bench.process.NodeProcess;
-import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.harness.process.ClassArchive;
+import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.NodeProcess;
+import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.Election;

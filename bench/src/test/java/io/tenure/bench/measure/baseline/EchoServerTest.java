@@ -3,7 +3,7 @@ package io.tenure.bench.measure.baseline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.bench.load.TenureTarget;
+import io.tenure.bench.harness.load.TenureTarget;
 import io.tenure.testing.GrowingTime;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.tenure.bench.measure.bigdata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

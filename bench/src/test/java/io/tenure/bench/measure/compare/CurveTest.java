@@ -2,7 +2,7 @@ package io.tenure.bench.measure.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.harness.load.ReportPage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

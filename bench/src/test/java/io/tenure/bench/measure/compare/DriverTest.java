@@ -2,8 +2,8 @@ package io.tenure.bench.measure.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.load.ValueGenerator;
-import io.tenure.bench.load.Workload;
+import io.tenure.bench.harness.load.ValueGenerator;
+import io.tenure.bench.harness.load.Workload;
 import io.tenure.testing.GrowingTime;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;

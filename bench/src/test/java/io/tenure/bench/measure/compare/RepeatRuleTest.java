@@ -2,7 +2,7 @@ package io.tenure.bench.measure.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.load.ReportPage;
+import io.tenure.bench.harness.load.ReportPage;
 import java.util.OptionalDouble;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.tenure.bench.measure.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.load.Median;
+import io.tenure.bench.harness.load.Median;
+import io.tenure.bench.harness.process.Directories;
 import io.tenure.bench.measure.baseline.FsyncBaseline;
-import io.tenure.bench.process.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

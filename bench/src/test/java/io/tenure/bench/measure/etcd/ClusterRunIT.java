@@ -2,9 +2,9 @@ package io.tenure.bench.measure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.harness.process.ClassArchive;
+import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.measure.etcd.EtcdCluster.Security;
-import io.tenure.bench.process.ClassArchive;
-import io.tenure.bench.process.ClusterPlan;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,7 +2,7 @@ package io.tenure.bench.measure.geo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.load.LoadReport;
+import io.tenure.bench.harness.load.LoadReport;
 import io.tenure.bench.measure.geo.FaultTimeline.Impact;
 import io.tenure.bench.measure.geo.FaultTimeline.Step;
 import io.tenure.bench.measure.geo.network.Matrix;

@@ -1,9 +1,9 @@
 package io.tenure.bench.measure.geo;
 
-import io.tenure.bench.load.Target;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.bench.measure.geo.network.Matrix;
 import io.tenure.bench.measure.geo.network.Wan;
-import io.tenure.bench.process.ClassArchive;
 import io.tenure.transport.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;

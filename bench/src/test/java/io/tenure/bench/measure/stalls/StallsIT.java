@@ -2,8 +2,8 @@ package io.tenure.bench.measure.stalls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.process.ClassArchive;
-import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.harness.process.ClassArchive;
+import io.tenure.bench.harness.process.ClusterPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

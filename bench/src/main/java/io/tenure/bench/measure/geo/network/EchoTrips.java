@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo.network;
 
-import io.tenure.bench.process.Await;
+import io.tenure.bench.harness.process.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

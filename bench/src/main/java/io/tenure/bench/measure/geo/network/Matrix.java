@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.geo.network;
 
-import io.tenure.bench.relay.LinkConditions;
+import io.tenure.bench.harness.relay.LinkConditions;
 import io.tenure.command.InputFile;
 import java.io.IOException;
 import java.io.InputStream;

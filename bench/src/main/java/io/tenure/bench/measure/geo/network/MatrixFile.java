@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.geo.network;
 
+import io.tenure.bench.harness.relay.Cut;
+import io.tenure.bench.harness.relay.LinkConditions;
 import io.tenure.bench.measure.geo.network.Matrix.Route;
-import io.tenure.bench.relay.Cut;
-import io.tenure.bench.relay.LinkConditions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

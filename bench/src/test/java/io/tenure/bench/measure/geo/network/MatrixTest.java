@@ -3,8 +3,8 @@ package io.tenure.bench.measure.geo.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.bench.relay.Cut;
-import io.tenure.bench.relay.LinkConditions;
+import io.tenure.bench.harness.relay.Cut;
+import io.tenure.bench.harness.relay.LinkConditions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

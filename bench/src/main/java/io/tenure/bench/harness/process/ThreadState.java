@@ -1,0 +1,89 @@
+package io.tenure.bench.harness.process;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the state of another process's thread from {@code /proc}. Thread-safe. */
+public final class ThreadState {
+    /** The thread of a node that serves all sockets. */
+    public static final String NETWORK = "tenure-network";
+
+    private final Path stat;
+
+    private ThreadState(Path stat) {
+        this.stat = stat;
+    }
+
+    /**
+     * Finds a thread by its name of up to 15 characters. Returns nothing if there is none, or the system is not Linux.
+     */
+    public static Optional<ThreadState> of(long pid, String name) throws IOException {
+        Path threads = Path.of("/proc", Long.toString(pid), "task");
+        if (!Files.isDirectory(threads)) {
+            return Optional.empty();
+        }
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(threads)) {
+            for (Path thread : all) {
+                if (read(thread.resolve("comm")).strip().equals(name)) {
+                    return Optional.of(new ThreadState(thread.resolve("stat")));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the total CPU time of the first two JIT compiler threads of these JVMs. */
+    public static long compilerNanos(List<Long> pids) throws IOException {
+        long nanos = 0;
+        for (long pid : pids) {
+            for (String name : List.of("C1 CompilerThre", "C2 CompilerThre")) {
+                Optional<ThreadState> compiler = of(pid, name);
+                nanos += compiler.isPresent() ? compiler.get().cpuNanos() : 0;
+            }
+        }
+        return nanos;
+    }
+
+    /** Returns the CPU time of the living threads of these processes, to the nanosecond. */
+    public static long cpuNanos(List<Long> pids, boolean withCompilers) throws IOException {
+        long nanos = 0;
+        for (long pid : pids) {
+            try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", pid + "/task"))) {
+                for (Path thread : threads) {
+                    if (withCompilers || !read(thread.resolve("comm")).contains(" CompilerThre")) {
+                        nanos += new ThreadState(thread.resolve("stat")).cpuNanos();
+                    }
+                }
+            }
+        }
+        return nanos;
+    }
+
+    /** Returns whether the thread is in uninterruptible sleep, which usually means disk I/O. */
+    public boolean waitsForDisk() throws IOException {
+        String line = read(stat);
+        return line.startsWith(") D", line.lastIndexOf(')'));
+    }
+
+    /** Returns the thread's user and kernel CPU time, or 0 if the thread has ended or the kernel does not count it. */
+    public long cpuNanos() throws IOException {
+        String line = read(stat.resolveSibling("schedstat"));
+        return line.isEmpty() ? 0 : Long.parseLong(line.substring(0, line.indexOf(' ')));
+    }
+
+    /** Returns an empty string if the thread has ended. */
+    private static String read(Path file) throws IOException {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            if (Files.exists(file)) {
+                throw e;
+            }
+            return "";
+        }
+    }
+}

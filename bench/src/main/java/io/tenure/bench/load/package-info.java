@@ -1,2 +1,0 @@
-/** The load generator that measurements and fault tests share. */
-package io.tenure.bench.load;
