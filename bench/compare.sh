@@ -34,7 +34,7 @@ wants_etcd() { # ARGUMENTS...
 
 bench="$root/bench/target/bench.jar"
 peers="$root/bench/peers/target/peers.jar"
-comparison=compare
+comparison=compare-etcd
 for argument in "$@"; do
   shift
   case "$argument" in

@@ -19,8 +19,6 @@ import io.tenure.bench.measure.DeadFollowerCommand;
 import io.tenure.bench.measure.baseline.EchoCommand;
 import io.tenure.bench.measure.bigdata.BigDataCommand;
 import io.tenure.bench.measure.builds.CompareBuildsCommand;
-import io.tenure.bench.measure.compare.CompareCommand;
-import io.tenure.bench.measure.compare.DriveCommand;
 import io.tenure.bench.measure.console.ConsoleCommand;
 import io.tenure.bench.measure.etcd.CompareEtcdCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
@@ -69,8 +67,6 @@ import picocli.CommandLine.Spec;
             FuzzPortsCommand.class,
             HttpCounterCommand.class,
             EchoCommand.class,
-            DriveCommand.class,
-            CompareCommand.class,
             CompareBuildsCommand.class,
             CompareEtcdCommand.class,
             WideCommand.class,
@@ -112,7 +108,6 @@ public final class Bench implements Runnable {
               geo-report          Combine the results of all regions into a report.
 
             Compare:
-              compare             Compare Tenure with etcd and other replicated stores.
               compare-etcd        Compare Tenure's etcd port with etcd.
               wide                Compare the CPU time of every feature with etcd's.
               compare-builds      Compare this build with a baseline build.

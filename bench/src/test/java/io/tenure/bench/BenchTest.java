@@ -41,12 +41,6 @@ final class BenchTest {
                 "load --key-size -1            | load: key size, value size and rate must not be negative",
                 "load --key-distribution hot   | load: Invalid value for option '--key-distribution': expected one of"
                         + " [UNIFORM, ZIPF] (case-insensitive) but was 'hot'",
-                "compare --rounds 0            | compare: --rounds, --kills and --preload must be at least 1",
-                "compare --seconds 0           | compare: --seconds must be greater than 0, --warmup and --settle not"
-                        + " negative",
-                "compare --settle -1           | compare: --seconds must be greater than 0, --warmup and --settle not"
-                        + " negative",
-                "compare --steady-seconds 0    | compare: --steady-seconds must be greater than 0",
                 "compare-etcd --kills 0        | compare-etcd: --rounds and --kills must be at least 1",
                 "geo --local gcp3 --etcd-api --tls | geo: --tls cannot be combined with --etcd-api",
                 "benchmarks-compare a.json     | benchmarks-compare: Missing required parameter: 'AFTER.json'",

@@ -2,12 +2,12 @@ package io.tenure.bench.measure.compare;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.tenure.bench.harness.process.Directories;
-import io.tenure.bench.measure.baseline.Pauses;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +17,6 @@ import java.util.stream.Stream;
 public final class Machine {
     private static final Path CPU = Path.of("/proc/cpuinfo");
     private static final Path EXT4 = Path.of("/sys/fs/ext4");
-
-    private static final double PAUSES_SECONDS = 2;
 
     private Machine() {}
 
@@ -38,10 +36,6 @@ public final class Machine {
                         + journal(EXT4, Files.getFileStore(directory).name()));
         facts.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("CPU", cpuModel() + ", " + Runtime.getRuntime().availableProcessors() + " cores");
-        facts.put("pauses", Pauses.measure(PAUSES_SECONDS).describe());
-        facts.put(
-                "pauses while three writers sync",
-                Pauses.measureDuringFsyncs(directory, PAUSES_SECONDS).describe());
         facts.put("memory", (system.getTotalMemorySize() >> 30) + " GiB");
         facts.put("JVM", System.getProperty("java.vm.name") + " " + Runtime.version());
         return facts;
@@ -82,7 +76,7 @@ public final class Machine {
     }
 
     private static String git(Path source, String... arguments) throws InterruptedException {
-        List<String> command = new java.util.ArrayList<>(List.of("git", "-C", source.toString()));
+        List<String> command = new ArrayList<>(List.of("git", "-C", source.toString()));
         command.addAll(List.of(arguments));
         try {
             Process git = new ProcessBuilder(command)

@@ -1,2 +1,0 @@
-/** Runs the etcd binary, and accesses it through jetcd. */
-package io.tenure.peers.etcd;

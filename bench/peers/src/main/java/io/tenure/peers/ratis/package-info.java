@@ -1,2 +1,0 @@
-/** Runs a replicated map on Apache Ratis. */
-package io.tenure.peers.ratis;
