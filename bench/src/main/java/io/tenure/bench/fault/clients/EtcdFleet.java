@@ -2,10 +2,10 @@ package io.tenure.bench.fault.clients;
 
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.RangeRequest;
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Requests;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.measure.etcd.Callers;
-import io.tenure.bench.measure.etcd.EtcdCluster;
-import io.tenure.bench.measure.etcd.Requests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.tenure.bench.fault.clients;
 
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Store;
 import io.tenure.bench.harness.load.ReportPage;
 import io.tenure.bench.harness.load.Rounded;
 import io.tenure.bench.harness.process.Await;
@@ -8,10 +10,8 @@ import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.JvmOptions;
 import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.bench.harness.process.ProcessOptions;
-import io.tenure.bench.measure.Programs;
-import io.tenure.bench.measure.Progress;
-import io.tenure.bench.measure.etcd.EtcdCluster;
-import io.tenure.bench.measure.etcd.Store;
+import io.tenure.bench.harness.process.Programs;
+import io.tenure.bench.harness.process.Progress;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

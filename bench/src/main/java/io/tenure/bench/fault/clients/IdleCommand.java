@@ -8,7 +8,7 @@ import io.tenure.bench.harness.process.Footprint;
 import io.tenure.bench.harness.process.JvmOptions;
 import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.bench.harness.process.ProcessOptions;
-import io.tenure.bench.measure.Programs;
+import io.tenure.bench.harness.process.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -1,11 +1,11 @@
 package io.tenure.bench.fault.clients;
 
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Store;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterCertificates;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.bench.measure.etcd.EtcdCluster;
-import io.tenure.bench.measure.etcd.Store;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import java.io.IOException;

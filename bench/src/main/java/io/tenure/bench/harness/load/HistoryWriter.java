@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Writes a history of operations to a file. Any thread may add operations, but only one may drain and close. */
-final class HistoryWriter implements AutoCloseable {
+public final class HistoryWriter implements AutoCloseable {
     private final ConcurrentLinkedQueue<Operation> waiting = new ConcurrentLinkedQueue<>();
     private final BufferedWriter out;
 
-    HistoryWriter(Path file) throws IOException {
+    public HistoryWriter(Path file) throws IOException {
         out = Files.newBufferedWriter(file);
     }
 

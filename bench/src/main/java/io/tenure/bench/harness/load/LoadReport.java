@@ -31,7 +31,7 @@ public record LoadReport(
     }
 
     /** Returns the report as one line of JSON. */
-    String toJson() {
+    public String toJson() {
         ObjectNode line = JSON.createObjectNode()
                 .put("workload", plan.workload().name().toLowerCase(Locale.ROOT))
                 .put("outstanding", plan.outstanding())

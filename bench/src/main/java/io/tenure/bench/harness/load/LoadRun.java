@@ -32,7 +32,7 @@ public final class LoadRun {
      * @param history takes every operation, warm-up included; null for none
      * @param progress takes a line about twice a second
      */
-    LoadRun(LoadPlan plan, List<? extends Target> targets, HistoryWriter history, Consumer<String> progress) {
+    public LoadRun(LoadPlan plan, List<? extends Target> targets, HistoryWriter history, Consumer<String> progress) {
         this.plan = plan;
         this.targets = targets;
         this.history = history;
@@ -82,7 +82,7 @@ public final class LoadRun {
         return load;
     }
 
-    List<Latencies.Interval> intervals() {
+    public List<Latencies.Interval> intervals() {
         return latencies.intervals();
     }
 
@@ -92,7 +92,7 @@ public final class LoadRun {
     }
 
     /** Returns warnings about conflicts, and about operations that started late or never. */
-    List<String> warnings() {
+    public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (load.conflicts() > 0) {
             warnings.add(String.format(
@@ -118,7 +118,7 @@ public final class LoadRun {
     }
 
     /** Returns the first error that rejected a request as invalid, or null. */
-    Throwable invalid() {
+    public Throwable invalid() {
         return load.invalid();
     }
 

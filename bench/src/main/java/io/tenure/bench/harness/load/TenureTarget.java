@@ -39,7 +39,7 @@ public class TenureTarget implements Target {
     }
 
     /** Connects a client that reads with these options. */
-    static TenureTarget connect(String addresses, ReadOptions reads) {
+    public static TenureTarget connect(String addresses, ReadOptions reads) {
         return of(TenureClient.connect(ClientOptions.of(addresses)), reads);
     }
 

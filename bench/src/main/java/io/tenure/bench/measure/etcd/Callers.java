@@ -1,12 +1,14 @@
 package io.tenure.bench.measure.etcd;
 
-import static io.tenure.bench.measure.etcd.Requests.check;
+import static io.tenure.bench.harness.etcd.Requests.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.PutRequest;
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Requests;
 import io.tenure.bench.harness.process.Await;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,15 @@
 package io.tenure.bench.measure.etcd;
 
 import io.tenure.api.etcd.client.GrpcException;
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Requests;
+import io.tenure.bench.harness.etcd.Store;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.Footprint;
+import io.tenure.bench.harness.process.OtherProcesses;
+import io.tenure.bench.harness.process.Progress;
 import io.tenure.bench.harness.process.ThreadState;
-import io.tenure.bench.measure.Progress;
-import io.tenure.bench.measure.compare.OtherProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

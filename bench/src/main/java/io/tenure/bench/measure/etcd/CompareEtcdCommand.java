@@ -1,14 +1,16 @@
 package io.tenure.bench.measure.etcd;
 
 import io.netty.util.ResourceLeakDetector;
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.EtcdCluster.Security;
+import io.tenure.bench.harness.etcd.Store;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.Directories;
 import io.tenure.bench.harness.process.JvmOptions;
-import io.tenure.bench.measure.Programs;
-import io.tenure.bench.measure.Progress;
-import io.tenure.bench.measure.RunDirectory;
-import io.tenure.bench.measure.compare.Machine;
-import io.tenure.bench.measure.etcd.EtcdCluster.Security;
+import io.tenure.bench.harness.process.Machine;
+import io.tenure.bench.harness.process.Programs;
+import io.tenure.bench.harness.process.Progress;
+import io.tenure.bench.harness.process.RunDirectory;
 import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,10 @@
 package io.tenure.bench.measure.etcd;
 
+import io.tenure.bench.harness.etcd.Store;
 import io.tenure.bench.harness.load.Median;
 import io.tenure.bench.harness.load.ReportPage;
 import io.tenure.bench.harness.load.Rounded;
-import io.tenure.bench.measure.Progress;
+import io.tenure.bench.harness.process.Progress;
 import io.tenure.bench.measure.etcd.ClusterRun.Window;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -2,6 +2,8 @@ package io.tenure.bench.measure.etcd;
 
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.PutRequest;
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Requests;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.NodeProcess;
 import java.time.Duration;

@@ -1,13 +1,15 @@
 package io.tenure.bench.measure.etcd;
 
-import static io.tenure.bench.measure.etcd.Requests.check;
-import static io.tenure.bench.measure.etcd.Requests.random;
+import static io.tenure.bench.harness.etcd.Requests.check;
+import static io.tenure.bench.harness.etcd.Requests.random;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Requests;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.etcd;
 
-import static io.tenure.bench.measure.etcd.Requests.check;
+import static io.tenure.bench.harness.etcd.Requests.check;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.client.Rpc;
@@ -8,6 +8,7 @@ import io.tenure.api.etcd.proto.LeaseGrantRequest;
 import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.UnlockRequest;
+import io.tenure.bench.harness.etcd.Requests;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;

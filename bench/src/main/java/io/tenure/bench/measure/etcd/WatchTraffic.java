@@ -6,6 +6,7 @@ import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.bench.harness.etcd.Requests;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 

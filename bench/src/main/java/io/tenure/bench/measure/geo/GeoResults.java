@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.tenure.bench.measure.Progress;
+import io.tenure.bench.harness.process.Progress;
 import io.tenure.bench.measure.geo.network.RttTable;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.tenure.bench.measure.stalls;
 
-import io.tenure.bench.measure.Programs;
+import io.tenure.bench.harness.process.Programs;
 import io.tenure.config.Settings;
 import io.tenure.server.ProcessResources;
 import io.tenure.server.TenureNode;

@@ -1,7 +1,7 @@
 package io.tenure.bench.measure.wide;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.tenure.bench.measure.etcd.Requests.check;
+import static io.tenure.bench.harness.etcd.Requests.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
@@ -14,11 +14,11 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.redis.RespClient;
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Requests;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterPlan.CommandResult;
-import io.tenure.bench.measure.Programs;
-import io.tenure.bench.measure.etcd.EtcdCluster;
-import io.tenure.bench.measure.etcd.Requests;
+import io.tenure.bench.harness.process.Programs;
 import io.tenure.client.TenureClient;
 import java.io.IOException;
 import java.net.URI;

@@ -1,8 +1,8 @@
 package io.tenure.bench.measure.wide;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.tenure.bench.measure.etcd.Requests.check;
-import static io.tenure.bench.measure.etcd.Requests.letters;
+import static io.tenure.bench.harness.etcd.Requests.check;
+import static io.tenure.bench.harness.etcd.Requests.letters;
 import static io.tenure.bench.measure.wide.Workload.Port.GRPC;
 import static io.tenure.bench.measure.wide.Workload.Port.HTTP;
 import static io.tenure.bench.measure.wide.Workload.Port.JSON;
@@ -21,8 +21,8 @@ import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.bench.harness.etcd.Requests;
 import io.tenure.bench.harness.load.ValueKind;
-import io.tenure.bench.measure.etcd.Requests;
 import io.tenure.client.Condition;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;

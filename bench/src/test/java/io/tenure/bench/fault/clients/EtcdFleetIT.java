@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.Requests;
+import io.tenure.bench.harness.etcd.Store;
 import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.bench.harness.process.ClusterPlan;
-import io.tenure.bench.measure.etcd.EtcdCluster;
-import io.tenure.bench.measure.etcd.Requests;
-import io.tenure.bench.measure.etcd.Store;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.Bench;
 import io.tenure.bench.harness.process.Await;
+import io.tenure.bench.measure.load.LoadChart;
 import io.tenure.history.History;
 import io.tenure.history.HistoryFile;
 import io.tenure.history.Linearizability;

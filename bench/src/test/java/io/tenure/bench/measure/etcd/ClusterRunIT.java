@@ -2,9 +2,11 @@ package io.tenure.bench.measure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.harness.etcd.EtcdCluster;
+import io.tenure.bench.harness.etcd.EtcdCluster.Security;
+import io.tenure.bench.harness.etcd.Store;
 import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.bench.harness.process.ClusterPlan;
-import io.tenure.bench.measure.etcd.EtcdCluster.Security;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,6 +2,7 @@ package io.tenure.bench.measure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.harness.etcd.Store;
 import io.tenure.bench.measure.etcd.ClusterRun.Window;
 import java.util.List;
 import org.junit.jupiter.api.Test;

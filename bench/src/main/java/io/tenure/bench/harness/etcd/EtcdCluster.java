@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.etcd;
+package io.tenure.bench.harness.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -18,8 +18,8 @@ import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.NodeEnvironment;
 import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.bench.measure.ProcessGroup;
-import io.tenure.bench.measure.Programs;
+import io.tenure.bench.harness.process.ProcessGroup;
+import io.tenure.bench.harness.process.Programs;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
@@ -184,7 +184,7 @@ public final class EtcdCluster implements AutoCloseable {
     }
 
     /** Runs the {@code etcdctl} on the PATH with all endpoints, and waits until it exits. */
-    ClusterPlan.CommandResult runEtcdctl(String... arguments) throws IOException, InterruptedException {
+    public ClusterPlan.CommandResult runEtcdctl(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("etcdctl", "--command-timeout=30s"));
         command.add("--endpoints=" + ids().stream().map(this::url).collect(Collectors.joining(",")));
         if (certificates != null) {
@@ -229,11 +229,11 @@ public final class EtcdCluster implements AutoCloseable {
     }
 
     /** The {@link System#nanoTime} at which the first process was started. */
-    long startNanos() {
+    public long startNanos() {
         return startNanos;
     }
 
-    Duration cpuTime() {
+    public Duration cpuTime() {
         return nodes.stream().map(NodeProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
     }
 

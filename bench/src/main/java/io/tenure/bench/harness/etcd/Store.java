@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.etcd;
+package io.tenure.bench.harness.etcd;
 
 /** A system that serves etcd's API. */
 public enum Store {

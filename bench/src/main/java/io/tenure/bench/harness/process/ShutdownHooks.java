@@ -1,4 +1,4 @@
-package io.tenure.bench.measure;
+package io.tenure.bench.harness.process;
 
 /** Removes shutdown hooks safely. */
 public final class ShutdownHooks {

@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.compare;
+package io.tenure.bench.harness.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,6 @@
-package io.tenure.bench.measure.compare;
+package io.tenure.bench.harness.process;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.tenure.bench.harness.process.Directories;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.compare;
+package io.tenure.bench.harness.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

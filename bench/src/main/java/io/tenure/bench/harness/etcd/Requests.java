@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.etcd;
+package io.tenure.bench.harness.etcd;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Builds the keys, values and requests of the loads. */
 public final class Requests {
-    static final int VALUE_BYTES = 100;
+    public static final int VALUE_BYTES = 100;
 
     private static final int DIGITS = 7;
     private static final int POOL_BYTES = 1 << 20;
@@ -61,7 +61,7 @@ public final class Requests {
         return PutRequest.newBuilder().setKey(key).setValue(value).build();
     }
 
-    static RangeRequest get(ByteString key) {
+    public static RangeRequest get(ByteString key) {
         return RangeRequest.newBuilder().setKey(key).build();
     }
 

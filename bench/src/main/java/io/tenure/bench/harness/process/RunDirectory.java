@@ -1,6 +1,5 @@
-package io.tenure.bench.measure;
+package io.tenure.bench.harness.process;
 
-import io.tenure.bench.harness.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 

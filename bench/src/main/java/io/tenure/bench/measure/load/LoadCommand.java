@@ -1,5 +1,15 @@
-package io.tenure.bench.harness.load;
+package io.tenure.bench.measure.load;
 
+import io.tenure.bench.harness.load.HistoryWriter;
+import io.tenure.bench.harness.load.KeyDistribution;
+import io.tenure.bench.harness.load.LoadPlan;
+import io.tenure.bench.harness.load.LoadReport;
+import io.tenure.bench.harness.load.LoadRun;
+import io.tenure.bench.harness.load.Preload;
+import io.tenure.bench.harness.load.Target;
+import io.tenure.bench.harness.load.TenureTarget;
+import io.tenure.bench.harness.load.ValueKind;
+import io.tenure.bench.harness.load.Workload;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import java.io.IOException;

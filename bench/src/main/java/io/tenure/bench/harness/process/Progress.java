@@ -1,4 +1,4 @@
-package io.tenure.bench.measure;
+package io.tenure.bench.harness.process;
 
 import java.time.LocalTime;
 import java.time.ZoneId;

@@ -1,5 +1,8 @@
-package io.tenure.bench.harness.load;
+package io.tenure.bench.measure.load;
 
+import io.tenure.bench.harness.load.Charts;
+import io.tenure.bench.harness.load.Latencies;
+import io.tenure.bench.harness.load.LoadReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,7 +12,7 @@ import org.HdrHistogram.Histogram;
 import org.knowm.xchart.XYChart;
 
 /** The picture of a load run: latency by percentile, and throughput and latency over time. */
-final class LoadChart {
+public final class LoadChart {
     /** The latency axis ends at the 99.999th percentile. */
     private static final double NINES_MAX = 5;
 
@@ -22,7 +25,7 @@ final class LoadChart {
      *
      * @throws IOException if the file can't be written, or this machine can't draw (no fonts, say)
      */
-    static void write(Path file, LoadReport report, List<Latencies.Interval> intervals) throws IOException {
+    public static void write(Path file, LoadReport report, List<Latencies.Interval> intervals) throws IOException {
         List<XYChart> charts = new ArrayList<>(List.of(byPercentile(report.latencies())));
         if (!intervals.isEmpty()) {
             XYChart throughput = Charts.lines(report.toText().split(":", 2)[0], "Seconds", "Operations per second");

@@ -1,0 +1,2 @@
+/** Loads a cluster that is already running. */
+package io.tenure.bench.measure.load;
