@@ -7,8 +7,7 @@
 #   bench/benchmarks.sh -f 1 -wi 1 -i 1 -w 1 -r 1       runs each for a second, as a smoke test
 #   bench/benchmarks.sh -h                              lists the arguments of JMH
 #
-# The first benchmark that fails ends the run, unless "-foe false" is given. bench/benchmarks-compare.sh compares two
-# result files.
+# The first benchmark that fails ends the run, unless "-foe false" is given.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 # shellcheck source=deploy/build.sh

@@ -5,20 +5,15 @@ import io.tenure.bench.fault.chaos.FlipsCommand;
 import io.tenure.bench.fault.check.CheckHistoryCommand;
 import io.tenure.bench.fault.clients.ClientsCommand;
 import io.tenure.bench.fault.clients.EtcdFleetCommand;
-import io.tenure.bench.fault.clients.IdleCommand;
 import io.tenure.bench.fault.failover.FailoverCommand;
 import io.tenure.bench.fault.members.MembershipCommand;
 import io.tenure.bench.fault.ports.FuzzPortsCommand;
-import io.tenure.bench.fault.ports.HttpCounterCommand;
 import io.tenure.bench.fault.scenarios.ScenariosCommand;
 import io.tenure.bench.fault.security.SecurityCommand;
 import io.tenure.bench.fault.transactions.TransactionsCommand;
-import io.tenure.bench.measure.BenchmarksCompareCommand;
-import io.tenure.bench.measure.DeadFollowerCommand;
 import io.tenure.bench.measure.baseline.EchoCommand;
 import io.tenure.bench.measure.bigdata.BigDataCommand;
 import io.tenure.bench.measure.builds.CompareBuildsCommand;
-import io.tenure.bench.measure.console.ConsoleCommand;
 import io.tenure.bench.measure.etcd.CompareEtcdCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
@@ -49,7 +44,6 @@ import picocli.CommandLine.Spec;
         subcommands = {
             LoadCommand.class,
             CheckHistoryCommand.class,
-            BenchmarksCompareCommand.class,
             FailoverCommand.class,
             ChaosCommand.class,
             TransactionsCommand.class,
@@ -59,13 +53,9 @@ import picocli.CommandLine.Spec;
             EtcdFleetCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
-            DeadFollowerCommand.class,
             ScenariosCommand.class,
-            IdleCommand.class,
-            ConsoleCommand.class,
             StallsCommand.class,
             FuzzPortsCommand.class,
-            HttpCounterCommand.class,
             EchoCommand.class,
             CompareBuildsCommand.class,
             CompareEtcdCommand.class,
@@ -86,7 +76,6 @@ public final class Bench implements Runnable {
               chaos               Inject process, network and disk faults under load.
               failover            Measure how long clients wait when the leader changes.
               transactions        Check counters, locks and watches while leaders crash.
-              http-counter        Check HTTP retries while nodes crash and pause.
               members             Check membership changes and upgrades under load.
               security            Check the migration to TLS, its cost, and reconnects.
               clients             Take thousands of clients through a failover.
@@ -97,9 +86,6 @@ public final class Bench implements Runnable {
 
             Measure a local cluster:
               bigdata             Measure snapshots and recovery with a large data set.
-              deadfollower        Measure memory and disk use while a follower is down.
-              idle                Measure the resource use of an idle cluster.
-              console             Measure how open web consoles slow down writes.
               stalls              Measure how long the largest requests stall a node.
 
             Measure across regions:
@@ -111,7 +97,6 @@ public final class Bench implements Runnable {
               compare-etcd        Compare Tenure's etcd port with etcd.
               wide                Compare the CPU time of every feature with etcd's.
               compare-builds      Compare this build with a baseline build.
-              benchmarks-compare  Compare two result files of benchmarks.jar.
               echo                Run a server that stores nothing, as a baseline.
 
             Run 'bench.jar COMMAND --help' for the options of a command.

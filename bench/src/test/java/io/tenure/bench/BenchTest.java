@@ -43,8 +43,6 @@ final class BenchTest {
                         + " [UNIFORM, ZIPF] (case-insensitive) but was 'hot'",
                 "compare-etcd --kills 0        | compare-etcd: --rounds and --kills must be at least 1",
                 "geo --local gcp3 --etcd-api --tls | geo: --tls cannot be combined with --etcd-api",
-                "benchmarks-compare a.json     | benchmarks-compare: Missing required parameter: 'AFTER.json'",
-                "benchmarks-compare no.json b   | benchmarks-compare: there is no file no.json",
                 "check-history                 | check-history: Missing required parameter: 'FILE'",
                 "failover --times 0            | failover: --times and --keys must be at least 1, --clients 2, --rate and"
                         + " --settle not negative",
@@ -57,9 +55,6 @@ final class BenchTest {
                 "bigdata --keys 0              | bigdata: --keys, --value-size, --seconds, --wiped-rate and"
                         + " --log must be greater than 0",
                 "bigdata --nodes 2             | bigdata: --nodes must be at least 3 to survive a failure",
-                "deadfollower --minutes 0      | deadfollower: --minutes, --keys, --value-size and --outstanding must be"
-                        + " greater than 0",
-                "deadfollower --nodes 1        | deadfollower: --nodes must be at least 3 to survive a failure",
                 "geo                          | geo: Missing required option: '--local=MATRIX'",
                 "geo --local gcp4              | geo: there is no matrix gcp4; known are gcp3, gcp3us, gcp5, or name a file",
                 "geo --local gcp3 --seconds 0  | geo: --seconds, --fault-seconds and --rate must be greater than 0, and"
@@ -80,8 +75,8 @@ final class BenchTest {
                 "geo --local gcp3 --faults x   | geo: there is no fault x; known are crash, silence, stop, transfer,"
                         + " partition, cuts, link, bulk, holder",
                 "geo --local gcp3 --leader x   | geo: --leader must be one of us-east1, europe-west1, asia-northeast1, not x",
-                "idle --profile wan            | idle: --profile must be one of [assignment, geo, lan], not wan",
-                "idle --node-jar none.jar      | idle: none.jar is missing; build it with: mvn package -DskipTests"
+                "failover --profile wan        | failover: --profile must be one of [assignment, geo, lan], not wan",
+                "failover --node-jar none.jar  | failover: none.jar is missing; build it with: mvn package -DskipTests"
             })
     void badUsageGetsAOneLineError(String arguments, String message) {
         StringWriter err = new StringWriter();

@@ -9,36 +9,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the scripts around {@code benchmarks.jar}, with the jars of this build: two short runs, then their comparison.
- */
+/** Runs bench/benchmarks.sh with the jars of this build. */
 @Tag("measuring")
 final class ScriptsIT {
     @TempDir
     Path scratch;
 
     @Test
-    void benchmarksAreRunAndCompared() throws Exception {
-        Path before = scratch.resolve("before.json");
-        Path after = scratch.resolve("after.json");
-        for (Path out : List.of(before, after)) {
-            Shell run = script("benchmarks.sh --out " + out + " EncodeBenchmark -p batch=1 -f 1 -wi 0 -i 2 -r 20ms");
-            assertThat(run.exitCode()).as(run.output()).isZero();
-            assertThat(run.output()).doesNotContain("Building", "Exception", "WARNING");
-        }
-        Shell comparison = script("benchmarks-compare.sh " + before + " " + after);
-        assertThat(comparison.exitCode()).as(comparison.output()).isZero();
-        assertThat(comparison.output().lines().reduce((first, second) -> second))
-                .hasValueSatisfying(line -> assertThat(line)
-                        .matches("\\| EncodeBenchmark\\.requestsToEntries \\| batch=1 valueBytes=100 \\| [\\d.,]+ \\|"
-                                + " [\\d.,]+ \\| ns/op \\| less \\| [\\d.]+x \\| [\\d.,]+ \\| [\\d.,]+ \\|"));
+    void theResultsAreWrittenAsJson() throws Exception {
+        Path out = scratch.resolve("out.json");
+        Shell run = script("benchmarks.sh --out " + out + " EncodeBenchmark -p batch=1 -f 1 -wi 0 -i 2 -r 20ms");
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        assertThat(run.output()).doesNotContain("Building", "Exception", "WARNING");
+        assertThat(out).content().contains("EncodeBenchmark.requestsToEntries", "gc.alloc.rate.norm");
     }
 
     @Test
     void failuresExitWithAnExplanation() throws Exception {
-        Shell noFile = script("benchmarks-compare.sh none.json none.json");
-        assertThat(noFile.exitCode()).isEqualTo(1);
-        assertThat(noFile.output()).isEqualTo("benchmarks-compare: there is no file none.json\n");
         Shell noFolder = script("benchmarks.sh --out " + scratch.resolve("out.json")
                 + " AppendForce -p folder=no/such -f 1 -wi 0 -i 1 -r 20ms");
         assertThat(noFolder.exitCode()).isNotZero();

@@ -85,7 +85,7 @@ final class EtcdFleet {
         long revision = cluster.ask(0, Rpc.PUT, Requests.put(EtcdInstance.WATCHED, Requests.letters()))
                 .getHeader()
                 .getRevision();
-        long deadline = System.nanoTime() + IdleFleet.TIME_TO_LIVE.toNanos();
+        long deadline = System.nanoTime() + EtcdInstance.TIME_TO_LIVE.toNanos();
         Supplier<Long> silent =
                 () -> instances.stream().filter(each -> !each.hasSeen(revision)).count();
         Await.until(() -> onLoop(silent) == 0 || System.nanoTime() - deadline > 0, () -> "the watches");

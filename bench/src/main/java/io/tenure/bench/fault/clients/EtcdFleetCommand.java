@@ -162,7 +162,7 @@ public final class EtcdFleetCommand implements Callable<Integer> {
             leader.resume();
         } else if (step == Step.KILL) {
             leader.kill();
-            Await.pause(IdleFleet.TIME_TO_LIVE);
+            Await.pause(EtcdInstance.TIME_TO_LIVE);
             restart(cluster, fleet, leader);
         } else {
             for (int id : cluster.ids()) {
@@ -170,7 +170,7 @@ public final class EtcdFleetCommand implements Callable<Integer> {
                 restart(cluster, fleet, cluster.node(id));
             }
         }
-        Await.pause(IdleFleet.TIME_TO_LIVE.plusSeconds(1));
+        Await.pause(EtcdInstance.TIME_TO_LIVE.plusSeconds(1));
     }
 
     private static void restart(EtcdCluster cluster, EtcdFleet fleet, NodeProcess node)

@@ -14,6 +14,7 @@ import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.bench.harness.etcd.EtcdCluster;
 import io.tenure.bench.harness.etcd.Requests;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * run on the cluster's event loop.
  */
 final class EtcdInstance {
+    static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
     static final String GROUP = "instances";
     static final ByteString WATCHED = Requests.key("config", 0);
 
@@ -35,7 +37,7 @@ final class EtcdInstance {
     private static final long RETRY_MILLIS = 500;
 
     private static final long WATCH_RETRY_MILLIS = 100;
-    private static final long TTL_NANOS = IdleFleet.TIME_TO_LIVE.toNanos();
+    private static final long TTL_NANOS = TIME_TO_LIVE.toNanos();
 
     private final EtcdCluster cluster;
     private final int number;
@@ -69,7 +71,7 @@ final class EtcdInstance {
     /** Creates the key with a new lease, which is renewed from then on. */
     CompletableFuture<?> register() {
         GrpcClient node = connections.get(renewalNode);
-        return node.call(Rpc.LEASE_GRANT, Requests.grant(IdleFleet.TIME_TO_LIVE), cluster.options())
+        return node.call(Rpc.LEASE_GRANT, Requests.grant(TIME_TO_LIVE), cluster.options())
                 .thenCompose(granted -> {
                     lease = Requests.lease(granted.getID());
                     renewedNanos = System.nanoTime();

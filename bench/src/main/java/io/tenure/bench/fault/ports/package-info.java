@@ -1,2 +1,2 @@
-/** Tests the ports of running nodes: with random and mutated frames, and with HTTP retries while nodes fail. */
+/** Tests the ports of running nodes with random and mutated frames. */
 package io.tenure.bench.fault.ports;

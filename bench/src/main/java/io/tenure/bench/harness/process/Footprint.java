@@ -24,11 +24,6 @@ public final class Footprint {
         return Long.parseLong(answer) * KIB;
     }
 
-    /** Returns the size of the log files in a data directory, including their index files. */
-    public static long logBytes(Path folder) throws IOException {
-        return bytes(folder, name -> name.startsWith("logs"));
-    }
-
     /** Returns the size of {@code logs.txt} and the rolled segments, without their index files. */
     public static long logTextBytes(Path folder) throws IOException {
         return bytes(folder, name -> name.startsWith("logs") && name.endsWith(".txt"));

@@ -12,10 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Small runs of {@code bench.jar clients} and {@code idle}. They may miss their limits, because the machine may be
- * busy.
- */
+/** A small run of {@code bench.jar clients}. It may miss its limits, because the machine may be busy. */
 @Tag("measuring")
 final class ClientsIT {
     @Test
@@ -35,21 +32,5 @@ final class ClientsIT {
                 .containsPattern("kill: the slowest read took [1-9]\\d* ms");
         assertThat(ProcessHandle.allProcesses())
                 .noneMatch(process -> process.info().commandLine().orElse("").contains(data.toString()));
-    }
-
-    @Test
-    void anIdleFleetCausesNoLogEntries(@TempDir Path scratch) throws Exception {
-        assumeTrue(Shell.has("strace"), "no strace on this machine");
-        Path scope = Path.of("/proc/sys/kernel/yama/ptrace_scope");
-        boolean mayTrace = System.getProperty("user.name").equals("root")
-                || !Files.exists(scope)
-                || Files.readAllLines(scope).contains("0");
-        assumeTrue(mayTrace, "strace needs root, or kernel.yama.ptrace_scope=0");
-        String command = "java -jar bench/target/bench.jar idle --clients 10 --settle 10 --seconds 5 --profile geo"
-                + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch'";
-        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
-        assertThat(run.exitCode()).as(run.output()).isZero();
-        assertThat(run.output())
-                .containsPattern("Tenure with 10 idle clients: 0.0 log.* entries/s, [1-9]\\S* fsyncs/s");
     }
 }
