@@ -91,25 +91,15 @@
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
     <!--
-      The JDK internals that Agrona (jdk.internal.misc) and Chronicle (the rest) use. One list is for manifests, and one
-      for test JVMs. Keep them equal.
+      The JDK internals that Agrona (jdk.internal.misc) and Chronicle Bytes (the rest) use. One list is for manifests,
+      and one for test JVMs. Keep them equal.
     -->
-    <manifest.opens>java.base/jdk.internal.misc java.base/jdk.internal.util java.base/java.io java.base/java.lang java.base/java.lang.reflect java.base/java.nio java.base/java.util java.base/sun.nio.ch</manifest.opens>
-    <manifest.exports>java.base/jdk.internal.misc java.base/jdk.internal.ref java.base/jdk.internal.util java.base/sun.nio.ch jdk.unsupported/sun.misc</manifest.exports>
+    <manifest.opens>java.base/jdk.internal.misc java.base/jdk.internal.ref java.base/java.lang.reflect java.base/sun.nio.ch</manifest.opens>
     <test.opens>
       --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED
-      --add-opens=java.base/jdk.internal.util=ALL-UNNAMED
-      --add-opens=java.base/java.io=ALL-UNNAMED
-      --add-opens=java.base/java.lang=ALL-UNNAMED
+      --add-opens=java.base/jdk.internal.ref=ALL-UNNAMED
       --add-opens=java.base/java.lang.reflect=ALL-UNNAMED
-      --add-opens=java.base/java.nio=ALL-UNNAMED
-      --add-opens=java.base/java.util=ALL-UNNAMED
       --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
-      --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED
-      --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED
-      --add-exports=java.base/jdk.internal.util=ALL-UNNAMED
-      --add-exports=java.base/sun.nio.ch=ALL-UNNAMED
-      --add-exports=jdk.unsupported/sun.misc=ALL-UNNAMED
       --enable-native-access=ALL-UNNAMED
       --sun-misc-unsafe-memory-access=allow
     </test.opens>
@@ -280,15 +270,19 @@
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-bytes</artifactId>
         <version>${chronicle-bytes.version}</version>
-        <!-- Chronicle Bytes works without its analytics and POSIX libraries. -->
+        <!-- Chronicle Bytes maps files without its analytics, and without the native calls of its POSIX library. -->
         <exclusions>
           <exclusion>
             <groupId>net.openhft</groupId>
             <artifactId>chronicle-analytics</artifactId>
           </exclusion>
           <exclusion>
-            <groupId>net.openhft</groupId>
-            <artifactId>posix</artifactId>
+            <groupId>net.java.dev.jna</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.github.jnr</groupId>
+            <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -591,7 +585,6 @@
                   <Implementation-Version>${project.version}</Implementation-Version>
                   <Multi-Release>true</Multi-Release>
                   <Add-Opens>${manifest.opens}</Add-Opens>
-                  <Add-Exports>${manifest.exports}</Add-Exports>
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                 </manifestEntries>
               </transformer>

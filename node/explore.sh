@@ -45,7 +45,7 @@ build_if_outdated node tests
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
 
-flags=(-XX:+UseSerialGC -XX:MaxRAMPercentage=65 --sun-misc-unsafe-memory-access=allow)
+flags=(-XX:+UseSerialGC -XX:MaxRAMPercentage=65)
 
 if [ $# -eq 0 ]; then set -- --ticks 0; fi
 classes=node/target/test-classes:node/target/classes:$jar

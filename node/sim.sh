@@ -32,7 +32,7 @@ if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOM
 
 # Runs create much short-lived garbage, so the young generation is large. The fuzzers look for buffer leaks.
 flags=(-XX:+UseParallelGC -Xmx2g -Xmn1500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.level=disabled)
-# Agrona and Chronicle use internals of the JDK.
+# Agrona uses internals of the JDK.
 read -ra opens <<< "$(sed -n '/<test.opens>/,/<\/test.opens>/s/^ *--/--/p' pom.xml | tr '\r\n' '  ')"
 flags+=("${opens[@]}")
 

@@ -25,7 +25,8 @@ find_files() { # MODULE JAR
   fi
 }
 
-# Without this flag, the JVM warns about sun.misc.Unsafe, which Netty and Chronicle use. TENURE_JVM does not replace it.
+# Only with this flag does Netty access memory through sun.misc.Unsafe, and does restore map a snapshot of etcd.
+# TENURE_JVM does not replace it.
 java_options=--sun-misc-unsafe-memory-access=allow
 
 # Sets $java and $java_version.

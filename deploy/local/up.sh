@@ -159,9 +159,8 @@ local_jvm_options "$here/../jvm.options" "${JAVA_OPTS:-} ${TENURE_JAVA_OPTS:-}" 
 read -r -a node_jvm <<< "$jvm_options"
 command_jvm_options "$here/../jvm.options" ""
 read -r -a kv_jvm <<< "$jvm_options"
-# Without this flag, the JVM warns about sun.misc.Unsafe, which Netty and Chronicle use.
+# Only with this flag does Netty access memory through sun.misc.Unsafe, as it does under the launcher.
 node_jvm+=(--sun-misc-unsafe-memory-access=allow)
-kv_jvm+=(--sun-misc-unsafe-memory-access=allow)
 major="$(java_major "$java")"
 [ "${major:-25}" -ge 25 ] || fail "$java is Java $major, but Tenure needs Java 25 or later"
 said="$("$java" "${node_jvm[@]}" -version 2>&1)" || fail "$java does not start with the options ${node_jvm[*]}

@@ -178,7 +178,7 @@ install_node() { # ID RUNNER JAR
   } > "$here/node$1.yaml.new"
   check_settings "$1" "$3" "$here/node$1.yaml.new" "$runner"
   jvm="$(jvm_options="$(cat "$here/jvm_options")" && drop_replaced_g1 && printf '%s' "$jvm_options")"
-  # Without this flag, the JVM warns about sun.misc.Unsafe, which Netty and Chronicle use.
+  # Only with this flag does Netty access memory through sun.misc.Unsafe, as it does under the launcher.
   jvm="$jvm --sun-misc-unsafe-memory-access=allow"
   printf 'TENURE_JVM=%s\nPATH=%s:/usr/bin:/bin\n' "$jvm" "$(dirname "$java")" > "$here/node$1.env"
   if [ -f "$here/node$1.join" ]; then printf 'TENURE_ARGUMENTS=%s\n' "$(join_arguments "$here" "$1")" >> "$here/node$1.env"; fi

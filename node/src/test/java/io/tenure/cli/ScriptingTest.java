@@ -350,10 +350,7 @@ final class ScriptingTest {
         builder.environment().put("TENURE_CLUSTER", cluster.addresses());
         builder.environment().put("CLASSPATH", AsciiClassPath.get());
         builder.environment()
-                .put(
-                        "KV",
-                        "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow "
-                                + Kv.class.getName() + " --timeout 60s");
+                .put("KV", "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC " + Kv.class.getName() + " --timeout 60s");
         Process process = builder.start();
         started.add(process.toHandle());
         return process;

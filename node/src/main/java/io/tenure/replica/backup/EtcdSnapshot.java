@@ -71,7 +71,7 @@ public final class EtcdSnapshot {
      * @throws StorageException if the file is damaged or cannot be read, or if a node could not hold its data
      */
     public Contents load(MemoryBounds memory, SettingsLimits limits, Progress progress) {
-        try (DiskFile file = disk.openForReading(path)) {
+        try (DiskFile file = disk.openMapped(path)) {
             boolean hasChecksum = file.size() % SECTOR_BYTES != 0;
             long size = file.size() - (hasChecksum ? CHECKSUM_BYTES : 0);
             if (hasChecksum) {
@@ -91,6 +91,8 @@ public final class EtcdSnapshot {
                     path + " is damaged or incomplete: " + e.getMessage() + ". Take another snapshot");
         } catch (IOException e) {
             throw new StorageException("cannot read " + path + ": " + StorageException.describe(e));
+        } catch (InternalError e) {
+            throw new StorageException("cannot read " + path + ": the file has shrunk, or its disk has failed");
         } catch (OutOfMemoryError e) {
             throw new StorageException(EtcdKeys.HEAP_TOO_SMALL);
         }

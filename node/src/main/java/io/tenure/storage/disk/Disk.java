@@ -51,6 +51,14 @@ public interface Disk {
         return open(path);
     }
 
+    /**
+     * Like {@link #openForReading}, for a large file that is read in small pieces. It may be mapped into memory. If it
+     * then shrinks or the disk fails, the JVM throws an {@link InternalError} during a read or soon after it.
+     */
+    default DiskFile openMapped(String path) throws IOException {
+        return openForReading(path);
+    }
+
     /** Opens a file for reading. A missing file reads as empty. */
     default DiskFile openIfThere(String path) throws IOException {
         return exists(path) ? openForReading(path) : new MissingFile();

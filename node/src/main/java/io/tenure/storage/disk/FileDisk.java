@@ -160,6 +160,24 @@ public final class FileDisk implements Disk {
         return opened(file, channel, () -> deletions.closeRead(file, channel));
     }
 
+    /**
+     * Maps the file only if the JVM's options allow {@code sun.misc.Unsafe}, as those of the launcher do. Chronicle
+     * Bytes needs it, and the JVM would otherwise print a warning.
+     */
+    @Override
+    public DiskFile openMapped(String path) throws IOException {
+        Path file = FileNames.path(path);
+        if ("allow".equals(System.getProperty("sun.misc.unsafe.memory.access")) && Files.isRegularFile(file)) {
+            try {
+                return new MappedFile(file);
+            } catch (IOException | RuntimeException | LinkageError | AssertionError e) {
+                // Chronicle Bytes throws these errors on a JDK whose internals it does not know.
+                LOGGER.debug("{} cannot be mapped, so it is read instead", file, e);
+            }
+        }
+        return openForReading(path);
+    }
+
     private DiskFile opened(Path path, FileChannel channel, Closeable closing) {
         DiskFile file = new OpenFile(path, channel, closing);
         return new FileWithBadBlocks(file, SystemErrors.OF_MACHINE::meansUnreadable, position -> {

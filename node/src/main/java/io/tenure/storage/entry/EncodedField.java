@@ -7,7 +7,7 @@ package io.tenure.storage.entry;
 public final class EncodedField {
     private static final int BYTES_INITIAL = 1 << 10;
 
-    private final GrowingBytes text = GrowingBytes.allocate(BYTES_INITIAL);
+    private final GrowingBytes text = new GrowingBytes(BYTES_INITIAL);
     private final FieldEncoder fields = new FieldEncoder(text);
     private final ValueEncoder values = new ValueEncoder(text, fields);
 

@@ -1,54 +1,77 @@
 package io.tenure.storage.entry;
 
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
-/**
- * A growable byte buffer on the heap. Confined to one thread at a time.
- *
- * <p>It uses Chronicle Bytes where it can. That needs memory access through {@code sun.misc.Unsafe}, which JVMs after
- * 25 refuse by default; there it uses plain arrays. A process uses only one implementation, so the choice costs
- * nothing.
- */
-abstract class GrowingBytes {
-    static GrowingBytes allocate(int bytes) {
-        return Choice.CHRONICLE_WORKS ? new ChronicleBytes(bytes) : new PlainBytes(bytes);
+/** A growable byte buffer on the heap. Confined to one thread at a time. */
+final class GrowingBytes {
+    /** Digits of {@link Long#MAX_VALUE}. */
+    private static final int DIGITS_MAX = 19;
+
+    private byte[] bytes;
+    private int size;
+
+    GrowingBytes(int capacity) {
+        bytes = new byte[capacity];
     }
 
-    abstract int size();
+    int size() {
+        return size;
+    }
 
     /** Drops bytes from the end, or includes those that the caller has written after {@link #reserve}. */
-    abstract void resize(int size);
+    void resize(int newSize) {
+        size = newSize;
+    }
 
-    /** Makes room for this many more bytes, and returns the array, which the next write may replace. */
-    abstract byte[] reserve(int extraBytes);
+    void write(byte[] source, int start, int length) {
+        reserve(length);
+        System.arraycopy(source, start, bytes, size, length);
+        size += length;
+    }
 
-    abstract void write(byte[] source, int start, int length);
+    void write(DirectBuffer source) {
+        reserve(source.capacity());
+        source.getBytes(0, bytes, size, source.capacity());
+        size += source.capacity();
+    }
 
-    abstract void write(DirectBuffer source);
-
-    abstract GrowingBytes write(byte value);
+    GrowingBytes write(byte value) {
+        reserve(1);
+        bytes[size++] = value;
+        return this;
+    }
 
     /** Appends a non-negative number in decimal. */
-    abstract GrowingBytes writeDecimal(long number);
-
-    abstract void copyTo(byte[] target, int start);
-
-    abstract byte[] toByteArray();
-
-    private static final class Choice {
-        static final boolean CHRONICLE_WORKS = chronicleWorks();
-
-        /**
-         * Whether Chronicle Bytes works on this JVM. The only test is to try it: if it does not work, its classes fail
-         * to initialize.
-         */
-        private static boolean chronicleWorks() {
-            try {
-                new ChronicleBytes(1).write((byte) 0);
-                return true;
-            } catch (LinkageError | UnsupportedOperationException e) {
-                return false;
-            }
+    GrowingBytes writeDecimal(long number) {
+        reserve(DIGITS_MAX);
+        int digits = 1;
+        for (long rest = number / 10; rest > 0; rest /= 10) {
+            digits++;
         }
+        size += digits;
+        long rest = number;
+        for (int at = size - 1; at >= size - digits; at--) {
+            bytes[at] = (byte) ('0' + rest % 10);
+            rest /= 10;
+        }
+        return this;
+    }
+
+    void copyTo(byte[] target, int start) {
+        System.arraycopy(bytes, 0, target, start, size);
+    }
+
+    byte[] toByteArray() {
+        return Arrays.copyOf(bytes, size);
+    }
+
+    /** Makes room for this many more bytes, and returns the array, which the next write may replace. */
+    byte[] reserve(int extraBytes) {
+        int needed = Math.addExact(size, extraBytes);
+        if (needed > bytes.length) {
+            bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, Integer.MAX_VALUE - 8)));
+        }
+        return bytes;
     }
 }

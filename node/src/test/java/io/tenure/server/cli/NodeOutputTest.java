@@ -35,8 +35,7 @@ final class NodeOutputTest {
     private static final String DEFAULT_SIGNALS = "reset='env --default-signal'; $reset true 2>/dev/null || reset=; ";
 
     /** As with the launcher. The JVM would print its own warnings to the full pipe. */
-    private static final String WITHOUT_WARNINGS =
-            "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ";
+    private static final String WITHOUT_WARNINGS = "--enable-native-access=ALL-UNNAMED ";
 
     private static final String LOGBACK = """
             <configuration scan="true" scanPeriod="100 milliseconds">

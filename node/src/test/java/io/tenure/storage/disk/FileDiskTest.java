@@ -47,6 +47,23 @@ final class FileDiskTest {
         }
     }
 
+    @Test
+    void aMappedFileIsReadBeyondFourGigabytesAndUpToItsEnd() throws IOException {
+        String path = temporary + "/sparse";
+        long position = 5L << 30;
+        FileDisk disk = new FileDisk();
+        try (DiskFile file = disk.open(path)) {
+            file.write(position, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+        }
+        try (DiskFile file = disk.openMapped(path)) {
+            assertThat(file).isInstanceOf(MappedFile.class);
+            ByteBuffer target = ByteBuffer.allocate(5).put((byte) 9);
+            assertThat(file.read(position, target)).isEqualTo(3);
+            assertThat(target.array()).containsExactly(9, 1, 2, 3, 0);
+            assertThat(file.read(position + 3, target)).isEqualTo(-1);
+        }
+    }
+
     /** In an unknown locale, the free space decides whether an error means a full disk. */
     @Test
     void recognizesAFullDiskWithoutKnowingTheErrorMessage() throws IOException {

@@ -72,7 +72,7 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         return new ClusterPlan(nodes, jar, folder, settings, jvmOptions);
     }
 
-    /** Returns the plan's JVM options, plus the one that turns off the warning about sun.misc.Unsafe. */
+    /** Returns the plan's JVM options, plus the one with which the launcher lets Netty use sun.misc.Unsafe. */
     public List<String> allJvmOptions() {
         List<String> all = new ArrayList<>(jvmOptions);
         all.add("--sun-misc-unsafe-memory-access=allow");

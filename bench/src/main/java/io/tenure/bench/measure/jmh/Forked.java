@@ -5,8 +5,8 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The default iterations and JVM options of all benchmarks. The module options for Agrona and Chronicle repeat the
- * jar's manifest, which does not apply to the JVMs that JMH forks.
+ * The default iterations and JVM options of all benchmarks. The module options repeat the jar's manifest, which does
+ * not apply to the JVMs that JMH forks.
  */
 @Fork(
         value = 1,
@@ -15,18 +15,6 @@ import org.openjdk.jmh.annotations.Warmup;
             "-Xms1g",
             "-Xmx1g",
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-            "--add-opens=java.base/jdk.internal.util=ALL-UNNAMED",
-            "--add-opens=java.base/java.io=ALL-UNNAMED",
-            "--add-opens=java.base/java.lang=ALL-UNNAMED",
-            "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-            "--add-opens=java.base/java.nio=ALL-UNNAMED",
-            "--add-opens=java.base/java.util=ALL-UNNAMED",
-            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
-            "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
-            "--add-exports=java.base/jdk.internal.util=ALL-UNNAMED",
-            "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
-            "--add-exports=jdk.unsupported/sun.misc=ALL-UNNAMED",
             "--enable-native-access=ALL-UNNAMED"
         })
 @Warmup(iterations = 3, time = 1)

@@ -14,6 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the node with features of the JVM that are off by default. */
 final class JvmFeaturesIT {
@@ -22,9 +24,10 @@ final class JvmFeaturesIT {
     @TempDir
     Path folder;
 
-    /** Future JVMs will deny memory access through {@code sun.misc.Unsafe}, and a flag has the same effect. */
-    @Test
-    void aNodeServesWhereUnsafeMemoryAccessIsDenied() throws Exception {
+    /** By default, the JVM warns about memory access through {@code sun.misc.Unsafe}. Future JVMs will deny it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-Dunsafe.is.left.at.its.default", "--sun-misc-unsafe-memory-access=deny"})
+    void aNodeServesWithoutUnsafeMemoryAccessAndWithoutAWarning(String option) throws Exception {
         List<Integer> ports = FreePorts.find(2);
         Path conf = Files.writeString(folder.resolve("node0.yaml"), """
                 nodeId: 0
@@ -35,7 +38,7 @@ final class JvmFeaturesIT {
         NodeProcess node = new NodeProcess(
                 List.of(
                         JAVA_HOME + "/bin/java",
-                        "--sun-misc-unsafe-memory-access=deny",
+                        option,
                         "-XX:+UseSerialGC",
                         "-Xmx128m",
                         "-XX:TieredStopAtLevel=1",
@@ -50,6 +53,7 @@ final class JvmFeaturesIT {
             client.set("two words", "in escapes\n");
             assertThat(client.get("two words")).as(node.lastWords()).contains("in escapes\n");
             assertThat(node.terminate(Await.TIMEOUT)).isEqualTo(143);
+            assertThat(folder.resolve("node_0.out")).content().doesNotContain("WARNING:");
         } finally {
             node.kill();
         }
