@@ -615,6 +615,12 @@
                 <exclude>io.tenure.client.shaded</exclude>
                 <!-- Deleted after 0.11.0; the changelog has the upgrade step. -->
                 <exclude>io.tenure.client.TenureClient#upgradeFormat(int)</exclude>
+                <exclude>io.tenure.client.TenureClient#backgroundClient()</exclude>
+                <exclude>io.tenure.client.TenureClient#connectAsOperator(io.tenure.client.ClientOptions,io.tenure.client.security.Credentials)</exclude>
+                <exclude>io.tenure.client.TenureClient#isCallbackThread()</exclude>
+                <exclude>io.tenure.client.TenureClient#routedStatus()</exclude>
+                <exclude>io.tenure.client.TenureClient#traceUndo()</exclude>
+                <exclude>io.tenure.client.TenureClient#traceUndo(long)</exclude>
               </excludes>
               <!-- The plugin does not load what it excludes. -->
               <ignoreMissingClassesByRegularExpressions>

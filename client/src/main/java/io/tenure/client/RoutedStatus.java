@@ -3,7 +3,11 @@ package io.tenure.client;
 import java.util.Map;
 import java.util.Optional;
 
-/** A status, and how the client has reached each of its nodes. It is immutable. */
+/**
+ * A status, and how the client has reached each of its nodes. It is immutable, and not part of the API.
+ *
+ * @hidden
+ */
 public final class RoutedStatus {
     private final ClusterStatus status;
     private final Map<Integer, Route> routesById;

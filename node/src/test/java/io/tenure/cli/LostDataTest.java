@@ -3,6 +3,7 @@ package io.tenure.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.client.ClientInternals;
 import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
@@ -109,9 +110,9 @@ final class LostDataTest {
         try (TenureClient application = cluster.connect()) {
             application.addResetListener(
                     () -> threads.add(Thread.currentThread().getName()));
-            application.backgroundClient().set("a", "old");
+            ClientInternals.backgroundClient(application).set("a", "old");
             loseAllData();
-            application.backgroundClient().status();
+            ClientInternals.backgroundClient(application).status();
 
             Await.until("the listener is called", () -> !threads.isEmpty());
             assertThat(threads).noneMatch(name -> name.contains("background"));

@@ -3,6 +3,7 @@ package io.tenure.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.cli.common.MemberLink;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.RoutedStatus;
@@ -77,7 +78,7 @@ final class OneReachableNodeTest {
 
     @Test
     void aCommandsOwnLinkFindsItsMemberBehindABalancerOrAnotherCluster() throws IOException {
-        RoutedStatus routed = direct.routedStatus();
+        RoutedStatus routed = ClientInternals.routedStatus(direct);
         ClusterStatus.Node member = routed.status().nodes().get(leader);
         for (String address : List.of(entrance, routed.routeTo(member).clientAddress())) {
             try (MemberLink link = new MemberLink(direct, routed)) {

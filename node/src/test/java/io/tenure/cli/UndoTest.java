@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.tenure.cli.shell.Words;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.KeyChange;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
@@ -335,7 +336,7 @@ final class UndoTest {
     @Test
     void halfOfARevertThatRecordedNoRevisionMustBeUndoneBeforeItIsRepeated() {
         String revert = "revert --yes --to " + mset("a 100 b 0") + " --until " + mset("a 0 b 100");
-        WriteTrace trace = client.traceUndo();
+        WriteTrace trace = ClientInternals.traceUndo(client);
         try (trace) {
             client.set("a", "100");
             assertThat(kv(6, revert).out()).contains("hold      b");
@@ -351,7 +352,7 @@ final class UndoTest {
         String undo = printed(kv(0, "import -"));
         mset("once 2 twice 2");
         mset("twice 1");
-        WriteTrace trace = client.traceUndo();
+        WriteTrace trace = ClientInternals.traceUndo(client);
         try (trace) {
             client.set("twice", "2");
             client.setAll(Map.of("once", "1", "twice", "1"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.api.redis.RespClient;
 import io.tenure.cli.KvRun;
 import io.tenure.client.BusiestClients;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.DeniedException;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
@@ -134,9 +135,9 @@ final class CarelessClientsTest {
                 keep(TenureClient.connect(cluster.client().options().withTimeout(Duration.ofSeconds(25))));
         Await.until(
                 "the background client has reached both nodes",
-                () -> client.backgroundClient().status().nodes().stream()
+                () -> ClientInternals.backgroundClient(client).status().nodes().stream()
                         .allMatch(node -> node.report().isPresent()));
-        client.backgroundClient().set("renewal", "");
+        ClientInternals.backgroundClient(client).set("renewal", "");
         Callable<Socket> connect = () -> connect(cluster.clientPort(follower));
         leak(connect, RawConnection.clientHello());
 
@@ -167,7 +168,7 @@ final class CarelessClientsTest {
         assertThat(accepted).isEqualTo(CONNECTIONS_MAX - 1);
 
         root.users().setRights("app", Rights.NONE.withMonitor());
-        TenureClient operator = keep(TenureClient.connectAsOperator(
+        TenureClient operator = keep(ClientInternals.connectAsOperator(
                 root.options(),
                 Credentials.trusting(cluster.root().ca())
                         .withTokenFile(Files.writeString(directory.resolve("token"), token.secret()))));

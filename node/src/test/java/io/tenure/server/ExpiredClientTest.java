@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.DeniedException;
 import io.tenure.client.TenureClient;
@@ -48,7 +49,7 @@ final class ExpiredClientTest {
             });
             Await.until("the expiry", () -> Instant.now().isAfter(expiry.plusSeconds(1)));
 
-            assertThatThrownBy(() -> client.backgroundClient().get("a"))
+            assertThatThrownBy(() -> ClientInternals.backgroundClient(client).get("a"))
                     .isInstanceOfSatisfying(
                             DeniedException.class,
                             denial -> assertThat(denial.isCertificateFailure()).isTrue());

@@ -2,6 +2,7 @@ package io.tenure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.transport.Await;
@@ -31,9 +32,9 @@ final class LeaderContactTest {
                 log.await("is the new leader in term");
 
                 cluster.stop(first);
-                client.backgroundClient().set("k", "3");
+                ClientInternals.backgroundClient(client).set("k", "3");
                 cluster.stop(second);
-                var waiting = client.backgroundClient().setAsync("k", "4");
+                var waiting = ClientInternals.backgroundClient(client).setAsync("k", "4");
                 log.await("lost contact with the cluster's leader: ");
                 Await.until(
                         "the contact has ended", () -> !client.leaderContact().isInContact());

@@ -3,6 +3,7 @@ package io.tenure.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.client.ClientInternals;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
@@ -166,7 +167,8 @@ final class RecreatedClusterTest {
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("has lost its data");
         assertThat(client.get(key, ReadMode.SESSION)).contains("v");
-        assertThat(client.backgroundClient().get(key, ReadMode.SESSION)).contains("v");
+        assertThat(ClientInternals.backgroundClient(client).get(key, ReadMode.SESSION))
+                .contains("v");
     }
 
     @Test
@@ -226,11 +228,11 @@ final class RecreatedClusterTest {
 
     /** Blocks the background client in a callback. A call that has already ended runs its callback on this thread. */
     private void pauseRenewals(CompletableFuture<Void> until) {
-        TenureClient background = old.backgroundClient();
+        TenureClient background = ClientInternals.backgroundClient(old);
         AtomicBoolean isPaused = new AtomicBoolean();
         Await.until("the pause", () -> {
             var _ = background.getAsync("any").thenRun(() -> {
-                if (background.isCallbackThread()) {
+                if (ClientInternals.isCallbackThread(background)) {
                     isPaused.set(true);
                     until.join();
                 }

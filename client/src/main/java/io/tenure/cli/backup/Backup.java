@@ -3,6 +3,7 @@ package io.tenure.cli.backup;
 import io.tenure.cli.common.AcknowledgedIndex;
 import io.tenure.cli.common.MemberLink;
 import io.tenure.cli.terminal.Progress;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
@@ -67,7 +68,7 @@ public final class Backup {
         Instant begin = Instant.now();
         long index = AcknowledgedIndex.read(client)
                 .orElseThrow(() -> new Denied("denied: a backup needs the admin role or the root certificate"));
-        RoutedStatus routed = client.routedStatus();
+        RoutedStatus routed = ClientInternals.routedStatus(client);
         ClusterStatus status = routed.status();
         List<ClusterStatus.Node> nodes = status.nodes().stream()
                 .filter(node -> node.report().isPresent())

@@ -5,6 +5,7 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.Subcommand;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.DeniedException;
@@ -189,7 +190,7 @@ public final class ClusterCommands {
     public static final class Status extends Subcommand {
         @Override
         public Integer call() {
-            RoutedStatus routed = kv.client().routedStatus();
+            RoutedStatus routed = ClientInternals.routedStatus(kv.client());
             ClusterStatus status = routed.status();
             ClusterAnswers.printStatus(kv.out(), kv.format(), routed);
             requireOneCluster(status);

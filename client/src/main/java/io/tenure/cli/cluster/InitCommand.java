@@ -5,6 +5,7 @@ import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.MemberLink;
 import io.tenure.cli.common.Subcommand;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.RoutedStatus;
 import io.tenure.protocol.FixedReasons;
@@ -69,7 +70,7 @@ public final class InitCommand extends Subcommand {
 
     /** Returns the exit code, or nothing if there is an {@link #obstacle} that may pass. */
     private Optional<Integer> attempt() {
-        RoutedStatus routed = kv.client().routedStatus();
+        RoutedStatus routed = ClientInternals.routedStatus(kv.client());
         ClusterStatus status = routed.status();
         ClusterCommands.requireOneCluster(status);
         GivenNodes given = hasAsked ? GivenNodes.NONE : GivenNodes.ask(kv.client(), status);

@@ -1,5 +1,6 @@
 package io.tenure.cli.common;
 
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
@@ -63,7 +64,7 @@ public final class Connection implements AutoCloseable {
 
     private TenureClient connect(ClientOptions options, Credentials credentials) {
         TenureClient connected = wantsReserve
-                ? TenureClient.connectAsOperator(options, credentials)
+                ? ClientInternals.connectAsOperator(options, credentials)
                 : TenureClient.connect(options, credentials);
         usesReserve = wantsReserve;
         return connected;

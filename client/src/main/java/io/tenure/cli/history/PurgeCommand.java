@@ -7,6 +7,7 @@ import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.cli.terminal.Progress;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureException;
 import io.tenure.client.members.Member;
@@ -96,7 +97,7 @@ public final class PurgeCommand extends Subcommand {
         InterruptNotice notice = new InterruptNotice(kv.err(), "the purge is incomplete; repeat the command");
         try (notice) {
             for (; !members.isEmpty(); members = untriedMembers()) {
-                RoutedStatus status = kv.client().routedStatus();
+                RoutedStatus status = ClientInternals.routedStatus(kv.client());
                 members.forEach(member -> purge(member, status, revision));
             }
             return true;

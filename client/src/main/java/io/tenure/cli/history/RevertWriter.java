@@ -2,6 +2,7 @@ package io.tenure.cli.history;
 
 import io.tenure.cli.history.RevertReport.Action;
 import io.tenure.cli.terminal.Progress;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.Condition;
 import io.tenure.client.Conflict;
 import io.tenure.client.DeniedException;
@@ -100,7 +101,7 @@ final class RevertWriter {
     /** Sends all writes. No request is in flight when this method ends, even after a failure. */
     void run(RevertWrites writes, RevertPlan plan, Progress progress) throws IOException {
         Runnable show = () -> progress.show(isPreview ? "listed" : "reverted", report.writes(), writes.count());
-        trace = client.traceUndo(plan.restoredRevision());
+        trace = ClientInternals.traceUndo(client, plan.restoredRevision());
         try {
             writes.forEachSingle(write -> {
                 take(List.of(write), false);

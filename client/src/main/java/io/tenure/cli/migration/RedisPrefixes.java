@@ -2,6 +2,7 @@ package io.tenure.cli.migration;
 
 import io.tenure.cli.common.InvalidInputException;
 import io.tenure.cli.common.MemberLink;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.RoutedStatus;
 import io.tenure.client.TenureClient;
@@ -36,7 +37,7 @@ public final class RedisPrefixes {
      * @throws IOException if a member that has just reported its status does not respond
      */
     public static RedisPrefixes of(TenureClient client) throws IOException {
-        RoutedStatus routed = client.routedStatus();
+        RoutedStatus routed = ClientInternals.routedStatus(client);
         List<HelloReply> nodes = new ArrayList<>();
         for (ClusterStatus.Node node : routed.status().nodes()) {
             if (node.report().isPresent()) {

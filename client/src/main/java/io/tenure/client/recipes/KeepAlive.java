@@ -1,5 +1,6 @@
 package io.tenure.client.recipes;
 
+import io.tenure.client.ClientInternals;
 import io.tenure.client.Condition;
 import io.tenure.client.DeniedException;
 import io.tenure.client.NotDoneException;
@@ -25,9 +26,9 @@ import java.util.concurrent.locks.LockSupport;
  * Keeps keys alive while this process runs and can reach the cluster. Each key has a TTL, and all keys are renewed
  * together three times per TTL.
  *
- * <p>Its requests go through {@link TenureClient#backgroundClient}, so the application's load and callbacks do not
- * delay them. It is thread-safe, and has one daemon thread and one that all KeepAlives share. One KeepAlive is enough
- * for a process.
+ * <p>Its requests go through a second client with its own thread and connections, so the application's load and
+ * callbacks do not delay them. It is thread-safe, and has one daemon thread and one that all KeepAlives share. One
+ * KeepAlive is enough for a process.
  */
 public final class KeepAlive implements AutoCloseable {
     /** The pause before a recipe repeats a failed request. */
@@ -80,7 +81,7 @@ public final class KeepAlive implements AutoCloseable {
         this.client = Objects.requireNonNull(client, "client is null");
         this.timeToLive = timeToLive;
         this.clock = clock;
-        background = client.backgroundClient();
+        background = ClientInternals.backgroundClient(client);
         outage = Outage.of(client);
         renewals = new Renewals(this);
         cleanup = new Cleanup(this);
@@ -242,7 +243,7 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     private void await(CompletableFuture<Void> deletion, Duration longest) {
-        if (!background.isCallbackThread()) {
+        if (!ClientInternals.isCallbackThread(background)) {
             Uninterruptibly.await(deletion, longest);
         }
     }

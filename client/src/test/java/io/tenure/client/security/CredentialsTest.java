@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.DeniedException;
 import io.tenure.client.FakeCluster;
@@ -68,7 +69,7 @@ class CredentialsTest {
                         client.connectAnother(client.options(), Credentials.trusting(certificates.ca()))) {
             client.set("a", "1");
             assertThat(another.get("a")).contains("1");
-            assertThat(client.backgroundClient().get("a")).contains("1");
+            assertThat(ClientInternals.backgroundClient(client).get("a")).contains("1");
             assertThatThrownBy(() -> anonymous.get("a"))
                     .isInstanceOf(DeniedException.class)
                     .hasMessageContainingAll("neither a token", "TENURE_TOKEN_FILE");

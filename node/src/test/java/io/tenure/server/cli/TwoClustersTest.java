@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cli.KvRun;
 import io.tenure.cli.RunningKv;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
@@ -117,7 +118,7 @@ final class TwoClustersTest {
             restore(0);
 
             // The background client has never connected, and must still stay pinned to its parent client's cluster.
-            CompletableFuture<?> inBackground = client.backgroundClient()
+            CompletableFuture<?> inBackground = ClientInternals.backgroundClient(client)
                     .watch(KeyRange.all(), watch.position())
                     .nextAsync();
 

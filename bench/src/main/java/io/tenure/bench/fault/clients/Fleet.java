@@ -1,6 +1,7 @@
 package io.tenure.bench.fault.clients;
 
 import io.tenure.bench.harness.process.Await;
+import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
@@ -117,7 +118,7 @@ final class Fleet implements AutoCloseable {
         if ((number + 1) % PROGRESS_CLIENTS == 0) {
             System.out.println("starting client " + (number + 1));
         }
-        Retries.age(client.backgroundClient());
+        Retries.age(ClientInternals.backgroundClient(client));
         claimKeys(client, number, timeToLive, Runnable::run);
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.clients;
 
+import io.tenure.client.ClientInternals;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.RequestId;
 import io.tenure.client.Step;
@@ -24,7 +25,7 @@ final class Retries {
      */
     static void age(TenureClient client) {
         // The trace stays open, so that the client keeps this session.
-        WriteTrace trace = client.traceUndo();
+        WriteTrace trace = ClientInternals.traceUndo(client);
         long birthIndex = client.execute(ADDITION).revision();
         LongStream.of(4_000, 2_000, 1_000)
                 .mapToObj(below -> client.askAsync(
