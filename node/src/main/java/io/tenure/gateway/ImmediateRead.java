@@ -42,6 +42,7 @@ final class ImmediateRead {
             long hiddenAgeMillis) {
         leased = null;
         this.hiddenAgeMillis = mode == ReadMode.BOUNDED ? hiddenAgeMillis : 0;
+        boolean wasBeingDeleted = store.isBeingDeleted(key);
         boolean isRead = switch (mode) {
             case LEASE -> tryLeaderLease(key, secondClock);
             case FOLLOWER -> tryLeaderLease(key, secondClock) || tryReadLease(key, secondClock);
@@ -52,7 +53,7 @@ final class ImmediateRead {
             case SESSION -> localRead.read(key, leastIndex, LocalRead.ANY_AGE);
             case QUORUM, UNRECOGNIZED -> false;
         };
-        return isRead && !store.isBeingDeleted(key);
+        return isRead && !wasBeingDeleted && !store.isBeingDeleted(key);
     }
 
     private boolean tryLeaderLease(byte[] key, SecondClock secondClock) {

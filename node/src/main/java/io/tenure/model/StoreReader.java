@@ -14,7 +14,10 @@ public interface StoreReader {
      */
     byte[] find(byte[] key);
 
-    /** Whether the key is in a range that is partly deleted, so that nobody may see it. Ask after {@link #find}. */
+    /**
+     * Whether the key belongs to a range or a lease that is partly deleted, so that nobody may see it. Ask before and
+     * after {@link #find}, because a deletion can begin or end meanwhile.
+     */
     default boolean isBeingDeleted(byte[] key) {
         return false;
     }

@@ -79,21 +79,6 @@ final class AttachedKeysTest {
     }
 
     @Test
-    void aKeyThatMovesWhileItsLeaseEndsInPartsIsDeletedToo() {
-        cluster.grant(7, 60);
-        attach(900, "x".repeat(1000));
-        cluster.run(put("last", "v").setLease(7));
-
-        cluster.send(revocation());
-        ClientReply moved = cluster.run(transfer(StepKind.MOVE, "last", "!first"));
-
-        assertThat(cluster.line(moved.getIndex())).startsWith("TXN SET !first v LEASE");
-        cluster.nodes.kill(cluster.nodes.leader());
-        cluster.nodes.passMillis(10_000);
-        assertThat(cluster.store().size()).isZero();
-    }
-
-    @Test
     void aChangeOfTheTtlDetachesAKeyWithANewVersion() {
         cluster.grant(7, 15);
         cluster.run(put("a", "v").setLease(7), put("b", "v").setLease(7));

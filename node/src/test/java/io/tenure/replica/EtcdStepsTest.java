@@ -175,7 +175,7 @@ final class EtcdStepsTest {
     void noKeyIsTakenOutOfARangeThatIsBeingDeleted(StepKind kind) {
         fillBeyondOneEntry();
         cluster.send(transaction(deleteRange("k", "m")));
-        cluster.nodes.await(cluster.store()::hasUnfinishedDeletion);
+        cluster.nodes.await(() -> cluster.store().rangeBeingDeleted() != null);
         cluster.nodes.filter((from, to, message) -> false);
         KeyStep.Builder rescue = step(kind, "z").setSource(copyFromUtf8("l"));
 
@@ -186,7 +186,7 @@ final class EtcdStepsTest {
     void aBarrierPassesARangeThatIsBeingDeleted() {
         fillBeyondOneEntry();
         cluster.send(transaction(deleteRange("k", "m")));
-        cluster.nodes.await(cluster.store()::hasUnfinishedDeletion);
+        cluster.nodes.await(() -> cluster.store().rangeBeingDeleted() != null);
         cluster.nodes.filter((from, to, message) -> false);
         ScanRequest.Builder count = ScanRequest.newBuilder().setMode(ReadMode.SESSION);
 

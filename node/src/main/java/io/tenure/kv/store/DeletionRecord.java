@@ -16,10 +16,6 @@ import java.nio.ByteBuffer;
  */
 public record DeletionRecord(
         long firstIndex, long session, long number, long deleted, KeyInterval range, KeyInterval rest) {
-    /** The reason for making a request wait. */
-    public static final String IN_PROGRESS =
-            "a large range of keys is being deleted, and this request must wait for the end";
-
     static final byte[] KEY = HiddenKeys.DELETION.toByteArray();
 
     /** No count of keys has this many digits. */
@@ -72,6 +68,11 @@ public record DeletionRecord(
     public DeletionRecord after(int keys, byte[] next) {
         return new DeletionRecord(
                 firstIndex, session, number, deleted + keys, range, new KeyInterval(next, range.end()));
+    }
+
+    /** Whether a request that reads or writes these keys must wait for the end. */
+    public boolean holdsBack(KeyInterval keys) {
+        return range.overlaps(keys);
     }
 
     /** Whether some of these keys are gone already, while others of the range are not. */

@@ -75,7 +75,7 @@ final class Queries {
             markedCount = replies.addedCount();
         }
         if (unfinished == null && meetsDeletion(read.query())) {
-            return new Response.Busy(read.ticket(), DeletionRecord.IN_PROGRESS);
+            return new Response.Busy(read.ticket(), UnfinishedDeletions.IN_PROGRESS);
         }
         long usedBytes = Math.max(batchBytes, waitingBytes);
         if (unfinished == null
@@ -90,7 +90,7 @@ final class Queries {
 
     private boolean meetsDeletion(Query query) {
         return query instanceof Query.Scan scan
-                ? !scan.isBarrier() && store.isBeingDeleted(scan.span())
+                ? !scan.isBarrier() && store.deletions().present().holdsBack(scan.span())
                 : ((Query.Keys) query).keys().stream().anyMatch(store::isBeingDeleted);
     }
 

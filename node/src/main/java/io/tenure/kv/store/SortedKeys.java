@@ -1,5 +1,6 @@
 package io.tenure.kv.store;
 
+import io.tenure.model.request.KeyInterval;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
@@ -54,11 +55,25 @@ public final class SortedKeys {
         List<byte[]> keys;
         synchronized (lock) {
             int from = byLease.rank(withLease(lease, start));
-            int to = lease == -1 ? byLease.size() : byLease.rank(withLease(lease + 1, new byte[0]));
-            keys = byLease.keys(from, from + Math.min(to - from, Math.min(countMax, PAGE_KEYS_MAX)));
+            keys = byLease.keys(from, from + Math.min(endRankOfLease(lease) - from, Math.min(countMax, PAGE_KEYS_MAX)));
         }
         keys.replaceAll(stored -> Arrays.copyOfRange(stored, Long.BYTES, stored.length));
         return keys;
+    }
+
+    /** Returns the range from the first to the last key of a lease, or null if it has none. Writer's thread. */
+    KeyInterval spanOfLease(long lease) {
+        List<byte[]> first = pageOfLease(lease, new byte[0], 1);
+        if (first.isEmpty()) {
+            return null;
+        }
+        int to = endRankOfLease(lease);
+        byte[] last = byLease.keys(to - 1, to).getFirst();
+        return new KeyInterval(first.getFirst(), KeyInterval.behind(Arrays.copyOfRange(last, Long.BYTES, last.length)));
+    }
+
+    private int endRankOfLease(long lease) {
+        return lease == -1 ? byLease.size() : byLease.rank(withLease(lease + 1, new byte[0]));
     }
 
     /** Counts the keys that are attached to a lease. */

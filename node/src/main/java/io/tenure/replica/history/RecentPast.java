@@ -1,8 +1,8 @@
 package io.tenure.replica.history;
 
-import io.tenure.kv.store.DeletionRecord;
 import io.tenure.kv.store.RangeAt;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.store.UnfinishedDeletions;
 import io.tenure.kv.store.Versions;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
@@ -28,7 +28,7 @@ final class RecentPast {
     static Slice read(StateMachine store, PastScanRequest request) {
         Versions ring = store.versions();
         long revision = request.getRevision();
-        DeletionRecord deletion = store.deletionAt(revision);
+        UnfinishedDeletions unfinished = store.deletions().at(revision);
         List<byte[]> records;
         try {
             records = recordsOf(store, request);
@@ -46,7 +46,8 @@ final class RecentPast {
         }
         Slice slice = new Slice(request, store.format(), Long.MAX_VALUE);
         records.forEach(slice::load);
-        slice.deletion = deletion;
+        slice.deletion = unfinished.range();
+        unfinished.leases().forEach(lease -> slice.endedLeases.put(lease.id(), lease.firstIndex()));
         return slice;
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.gateway.KeySpans;
 import io.tenure.kv.store.DeletionRecord;
+import io.tenure.kv.store.EndedLease;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.protocol.HiddenKeys;
@@ -20,7 +21,10 @@ import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -38,6 +42,9 @@ final class Slice implements Pass.Target {
 
     /** The large deletion that is unfinished in the replayed state, or null. */
     DeletionRecord deletion;
+
+    /** The leases that are partly deleted in that state, each with the first entry that is known to have ended it. */
+    final Map<Long, Long> endedLeases = new HashMap<>();
 
     /** The keys that are kept. */
     private KeyInterval range;
@@ -76,6 +83,8 @@ final class Slice implements Pass.Target {
     public void load(byte[] keyValue) {
         if (KeyValue.isIn(keyValue, DELETION_KEY)) {
             deletion = DeletionRecord.in(keyValue);
+        } else if (EndedLease.isMarkedBy(keyValue)) {
+            endedLeases.put(EndedLease.idIn(keyValue), KeyValue.revision(keyValue));
         }
         if (KeyValue.isIn(keyValue, range)) {
             put(keyValue);
@@ -87,6 +96,13 @@ final class Slice implements Pass.Target {
         for (boolean more = line.hasChange(); more; more = line.nextChange()) {
             if (line.isChangeIn(DELETION_KEY) && line.change() != Operation.EXPIRE) {
                 deletion = line.change() == Operation.SET ? DeletionRecord.in(line.keyValue()) : null;
+            } else if (line.isChangeIn(EndedLease.LEASE_KEYS)) {
+                byte[] lease = line.keyValue();
+                if (line.change() == Operation.DEL) {
+                    endedLeases.remove(EndedLease.idIn(lease));
+                } else if (line.change() == Operation.SET && EndedLease.isMarkedBy(lease)) {
+                    endedLeases.putIfAbsent(EndedLease.idIn(lease), index);
+                }
             }
             if (line.isChangeIn(range)) {
                 byte[] changed = line.keyValue();
@@ -122,11 +138,19 @@ final class Slice implements Pass.Target {
         return removed;
     }
 
-    /** Whether a large deletion has removed only some of the keys that the request asks for. */
-    boolean isPartlyDeleted(PastScanRequest request) {
-        return deletion != null
-                && format.isLatestAt(request.getRevision())
-                && deletion.isPartialIn(KeySpans.intervalOf(request.getSpan()));
+    /** Returns where a large deletion has begun of which the request would show a part, if there is one. */
+    OptionalLong partialDeletionIndex(PastScanRequest request) {
+        KeyInterval keys = KeySpans.intervalOf(request.getSpan());
+        if (deletion != null && format.isLatestAt(request.getRevision()) && deletion.isPartialIn(keys)) {
+            return OptionalLong.of(deletion.firstIndex());
+        }
+        return endedLeases.isEmpty()
+                ? OptionalLong.empty()
+                : records.values().stream()
+                        .filter(record ->
+                                KeyValue.isIn(record, keys) && endedLeases.containsKey(KeyValue.lease(record)))
+                        .mapToLong(record -> endedLeases.get(KeyValue.lease(record)))
+                        .findAny();
     }
 
     /** Whether the request belongs to the same scan, and its page begins within this slice. */

@@ -1,10 +1,10 @@
 package io.tenure.replica.write;
 
-import com.google.protobuf.ByteString;
 import io.tenure.gateway.Write;
 import io.tenure.kv.store.DeletionRecord;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.store.UnfinishedDeletions;
 import io.tenure.kv.txn.DeletionParts;
 import io.tenure.kv.txn.PendingState;
 import io.tenure.model.request.KeyInterval;
@@ -12,10 +12,7 @@ import io.tenure.model.request.PendingRequest;
 import io.tenure.model.request.TxnResult;
 import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.HiddenKeys;
-import io.tenure.protocol.Transactions;
-import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
-import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Outcome;
@@ -130,7 +127,7 @@ final class LargeDeletion {
         }
         byte[] key = new byte[write.key().capacity()];
         write.key().getBytes(0, key);
-        return current.range().contains(key) && holdBack(request);
+        return current.holdsBack(KeyInterval.ofKey(key)) && holdBack(request);
     }
 
     /** Refuses a transaction that reads or writes the range, and returns whether it did. */
@@ -138,9 +135,7 @@ final class LargeDeletion {
         if (current == null) {
             return holdsBackAll(request);
         }
-        boolean meetsRange = transaction.getConditionsList().stream().anyMatch(this::meets)
-                || transaction.getStepsList().stream().anyMatch(this::meets);
-        return meetsRange && holdBack(request);
+        return UsedKeys.of(transaction).stream().anyMatch(current::holdsBack) && holdBack(request);
     }
 
     private boolean holdsBackAll(long request) {
@@ -151,31 +146,8 @@ final class LargeDeletion {
     }
 
     private boolean holdBack(long request) {
-        pending.refuseAsBusy(request, DeletionRecord.IN_PROGRESS);
+        pending.refuseAsBusy(request, UnfinishedDeletions.IN_PROGRESS);
         return true;
-    }
-
-    private boolean meets(KeyStep keyStep) {
-        if (keyStep.getKind() == StepKind.DELETE_RANGE) {
-            return overlaps(keyStep.getKey(), keyStep.getEnd());
-        }
-        return (EtcdSteps.hasKey(keyStep) && contains(keyStep.getKey()))
-                || (Transactions.hasSource(keyStep) && contains(keyStep.getSource()))
-                || keyStep.getConditionsList().stream().anyMatch(this::meets);
-    }
-
-    private boolean meets(KeyCondition condition) {
-        return condition.getComparison().hasEnd()
-                ? overlaps(condition.getKey(), condition.getComparison().getEnd())
-                : contains(condition.getKey());
-    }
-
-    private boolean contains(ByteString key) {
-        return current.range().contains(key.toByteArray());
-    }
-
-    private boolean overlaps(ByteString start, ByteString end) {
-        return current.range().overlaps(new KeyInterval(start.toByteArray(), end.toByteArray()));
     }
 
     /** Begins a transaction that only deletes a range, and has proved too large. */

@@ -1,6 +1,9 @@
 package io.tenure.replica.history;
 
 import static io.tenure.api.etcd.service.EtcdMessages.delete;
+import static io.tenure.api.etcd.service.EtcdMessages.grant;
+import static io.tenure.api.etcd.service.EtcdMessages.lease;
+import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static io.tenure.api.etcd.service.EtcdMessages.range;
 import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,10 +27,13 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads the revisions of a deletion that has taken several log entries. */
 final class PartlyDeletedPastTest {
@@ -48,7 +54,7 @@ final class PartlyDeletedPastTest {
         return "k/" + (10_000 + number) + "x".repeat(1_000);
     }
 
-    private void fillAndDelete(TenureClient client) {
+    private static void awaitTimeSample(TenureClient client) {
         // Only a revision after a time sample is read from the ring.
         Await.until(
                 "a time sample",
@@ -60,6 +66,10 @@ final class PartlyDeletedPastTest {
                         .orElseThrow()
                         .time(),
                 Optional::isPresent);
+    }
+
+    private void fillAndDelete(TenureClient client) {
+        awaitTimeSample(client);
         for (int first = 0; first < KEYS; first += 500) {
             Step[] fill = IntStream.range(first, first + 500)
                     .mapToObj(i -> Step.set(key(i), "v"))
@@ -111,6 +121,41 @@ final class PartlyDeletedPastTest {
         try (ClusterWithPorts cluster = ClusterWithPorts.withEtcd(directory, 1, LIMITS)) {
             fillAndDelete(cluster.client());
             checkNativeReads(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noPastReadShowsAKeyThatIsLeftOfALease(boolean isInRing) throws IOException {
+        try (ClusterWithPorts cluster = ClusterWithPorts.withEtcd(directory, 1, LIMITS);
+                GrpcClient etcd = cluster.connectEtcd(0)) {
+            TenureClient client = cluster.client();
+            awaitTimeSample(client);
+            client.set("k/other", "v");
+            etcd.await(Rpc.LEASE_GRANT, grant(7, 600).build(), CALL);
+            for (int i = 0; i < 300; i++) {
+                before = etcd.await(Rpc.PUT, put(key(i), "v").setLease(7).build(), CALL)
+                        .getHeader()
+                        .getRevision();
+            }
+            after = etcd.await(Rpc.LEASE_REVOKE, lease(7).build(), CALL)
+                    .getHeader()
+                    .getRevision();
+            long first = client.history(KeyRange.key(key(0))).stream()
+                    .findFirst()
+                    .orElseThrow()
+                    .revision();
+            if (!isInRing) {
+                // The ring knows no past expiry time, so a new one leaves this scan to the files.
+                client.execute(Transaction.of(Step.expire("k/other", Duration.ofHours(2))));
+            }
+
+            assertThat(client.at(before).scanAll(ALL)).hasSize(301);
+            assertThat(client.at(after).scanAll(ALL)).hasSize(1);
+            assertThat(client.at(first).get("z")).contains("v");
+            assertThatThrownBy(() -> client.at(first).scanAll(ALL).count())
+                    .hasMessageContaining("in the middle of a large deletion")
+                    .hasMessageContaining("the nearest earlier state is revision " + (first - 1));
         }
     }
 

@@ -15,6 +15,7 @@ import io.tenure.api.etcd.proto.LeaseResponse;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveResponse;
 import io.tenure.api.etcd.proto.RangeRequest;
+import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.client.logic.value.WriteId;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.LeaseKeys;
@@ -128,6 +129,13 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
         long revision = EtcdReply.revisionOf(reply.response());
         onReported(revision);
         require(Differences.refusals(call.request).isEmpty(), "{} was not refused", call);
+        if (reply.response() instanceof RangeResponse found && call.request instanceof RangeRequest range) {
+            long readAt = range.getRevision() > 0 ? range.getRevision() : revision;
+            require(
+                    found.getKvsList().stream().noneMatch(kv -> model.isPartlyDeleted(kv.getLease(), readAt)),
+                    "{} shows a key of a lease that has ended",
+                    call);
+        }
         if (call.method == EtcdMethod.LEASE_KEEP_ALIVE) {
             checkRenewal(call, (LeaseResponse) reply.response());
         } else if (reply.response() instanceof LeaseTimeToLiveResponse lease) {

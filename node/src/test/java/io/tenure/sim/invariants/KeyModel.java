@@ -129,6 +129,9 @@ public final class KeyModel {
             etcd.compact(index, Long.parseLong(after.getValue().toStringUtf8()));
         } else if (sixthIndex > 0 && HiddenKeys.contains(key)) {
             etcd.setLease(index, LeaseKeys.idOf(key), LeaseKeys.ttlMillisIn(after.getValue()) / 1000);
+            if (after.getValue().equals(LeaseKeys.ENDED) || etcd.isPartlyDeleted(LeaseKeys.idOf(key), index)) {
+                etcd.setLeftOfLease(index, LeaseKeys.idOf(key));
+            }
         } else if (after.hasValue()) {
             etcd.put(index, key, after.getValue(), lease);
         } else {

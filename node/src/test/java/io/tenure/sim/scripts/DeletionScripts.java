@@ -215,7 +215,7 @@ final class DeletionScripts {
     }
 
     private boolean isUnfinishedAt(int node) {
-        return world.node(node).store.hasUnfinishedDeletion();
+        return world.node(node).store.rangeBeingDeleted() != null;
     }
 
     private int keysAt(int node) {

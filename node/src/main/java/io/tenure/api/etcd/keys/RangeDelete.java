@@ -46,8 +46,8 @@ record RangeDelete(LocalNode node, AppliedWaits waits, Headers headers, DeleteRa
 
     /** Reads the range as it was before its first key left. */
     private void readDeleted(long lastIndex) {
-        DeletionRecord parts = new View(node.store(), lastIndex).deletion();
-        long firstIndex = RequestedKeys.meet(TxnSteps.keysOf(request), parts) ? parts.firstIndex() : lastIndex;
+        DeletionRecord parts = new View(node.store(), lastIndex).deletions().range();
+        long firstIndex = parts != null && parts.holdsBack(TxnSteps.keysOf(request)) ? parts.firstIndex() : lastIndex;
         RangeRequest read = TxnResults.readOf(
                 RequestOp.newBuilder().setRequestDeleteRange(request).build());
         RangeQuery before = new RangeQuery(exchange, new View(node.store(), firstIndex - 1), read);

@@ -16,7 +16,7 @@ import io.tenure.api.etcd.state.SyncState;
 import io.tenure.api.etcd.state.View;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.client.logic.value.Result;
-import io.tenure.kv.store.DeletionRecord;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -24,6 +24,7 @@ import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Serves Range and Compact. */
 public final class Ranges {
@@ -49,10 +50,7 @@ public final class Ranges {
                 request.getRevision(),
                 exchange::then,
                 applied -> barriers.afterDeletion(
-                        applied,
-                        deletion -> readsPresentOf(request, deletion),
-                        exchange::then,
-                        now -> read(request, now, exchange)));
+                        applied, () -> presentKeysOf(request), exchange::then, now -> read(request, now, exchange)));
         if (request.getSerializable()) {
             sync.requireCurrent();
             barriers.awaitReported(waiter);
@@ -63,9 +61,10 @@ public final class Ranges {
         }
     }
 
-    static boolean readsPresentOf(RangeRequest request, DeletionRecord deletion) {
-        return request.getRevision() <= 0
-                && RequestedKeys.meet(RequestedKeys.of(request.getKey(), request.getRangeEnd()), deletion);
+    static Stream<KeyInterval> presentKeysOf(RangeRequest request) {
+        return request.getRevision() > 0
+                ? Stream.empty()
+                : Stream.of(RequestedKeys.of(request.getKey(), request.getRangeEnd()));
     }
 
     private void read(RangeRequest request, long now, Exchange exchange) {

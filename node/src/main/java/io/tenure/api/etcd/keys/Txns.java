@@ -22,7 +22,6 @@ import io.tenure.api.etcd.state.SyncState;
 import io.tenure.api.etcd.state.View;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.client.logic.value.Result;
-import io.tenure.kv.store.DeletionRecord;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -98,15 +97,14 @@ public final class Txns {
                 .begin();
     }
 
-    /** Whether a comparison or a Range of the present, in any branch, has keys of a range that is being deleted. */
-    private static boolean reads(TxnRequest txn, DeletionRecord deletion) {
-        return txn.getCompareList().stream()
-                        .anyMatch(each ->
-                                RequestedKeys.meet(RequestedKeys.of(each.getKey(), each.getRangeEnd()), deletion))
-                || Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                        .anyMatch(op -> op.hasRequestTxn()
-                                ? reads(op.getRequestTxn(), deletion)
-                                : op.hasRequestRange() && Ranges.readsPresentOf(op.getRequestRange(), deletion));
+    /** Returns the keys of the comparisons, and of the Ranges of the present, in all branches. */
+    private static Stream<KeyInterval> readKeysOf(TxnRequest txn) {
+        return Stream.concat(
+                txn.getCompareList().stream().map(each -> RequestedKeys.of(each.getKey(), each.getRangeEnd())),
+                Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                        .flatMap(op -> op.hasRequestRange()
+                                ? Ranges.presentKeysOf(op.getRequestRange())
+                                : op.hasRequestTxn() ? readKeysOf(op.getRequestTxn()) : Stream.empty()));
     }
 
     public void txn(TxnRequest txn, Exchange exchange) {
@@ -143,15 +141,16 @@ public final class Txns {
             if (canWrite && !isPlainPut) {
                 RequestChecks.checkSize(txn, node.writeBytesMax());
             }
-            if (canWrite && !namesRevision && !node.store().hasUnfinishedDeletion()) {
+            if (canWrite
+                    && !namesRevision
+                    && !node.store().deletions().present().holdsBackAny(() -> readKeysOf(txn))) {
                 write();
                 return;
             }
             Waiter waiter = barriers.unlessFuture(
                     highestRevision,
                     exchange::then,
-                    applied -> barriers.afterDeletion(
-                            applied, deletion -> reads(txn, deletion), exchange::then, this::run));
+                    applied -> barriers.afterDeletion(applied, () -> readKeysOf(txn), exchange::then, this::run));
             if (canWrite || needsBarrier) {
                 barriers.awaitAll(waiter);
             } else {
@@ -222,8 +221,7 @@ public final class Txns {
         private void replay(TransactionRequest steps, Result.Evaluated done) {
             TransactionReply reply = done.reply();
             View before = new View(node.store(), reply.getChanged() ? done.index() - 1 : done.index());
-            DeletionRecord deletion = before.deletion();
-            if (deletion != null && reads(txn, deletion)) {
+            if (before.deletions().holdsBackAny(() -> readKeysOf(txn))) {
                 // The leader knows nothing of the Ranges, and this node had not seen the deletion begin.
                 throw EtcdException.timedOut();
             }

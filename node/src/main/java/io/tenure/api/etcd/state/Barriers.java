@@ -2,7 +2,6 @@ package io.tenure.api.etcd.state;
 
 import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.client.logic.value.Result;
-import io.tenure.kv.store.DeletionRecord;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ReadMode;
@@ -18,7 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Makes reads wait until this node's memory is new enough. A barrier is a linearizable count of keys, whose index
@@ -91,12 +91,11 @@ public final class Barriers {
         });
     }
 
-    /** Takes a step at the first applied index, from {@code now} on, at which no unfinished deletion is in its way. */
+    /** Takes a step at the first applied index, from {@code now} on, at which no deletion holds back these keys. */
     public void afterDeletion(
-            long now, Predicate<DeletionRecord> isInTheWay, Function<LongConsumer, Waiter> then, LongConsumer step) {
-        DeletionRecord deletion = new View(node.store(), now).deletion();
-        if (deletion != null && isInTheWay.test(deletion)) {
-            waits.await(now + 1, then.apply(later -> afterDeletion(later, isInTheWay, then, step)));
+            long now, Supplier<Stream<KeyInterval>> keys, Function<LongConsumer, Waiter> then, LongConsumer step) {
+        if (node.store().deletions().at(now).holdsBackAny(keys)) {
+            waits.await(now + 1, then.apply(later -> afterDeletion(later, keys, then, step)));
         } else {
             step.accept(now);
         }

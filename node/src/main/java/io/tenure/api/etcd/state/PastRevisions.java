@@ -2,7 +2,7 @@ package io.tenure.api.etcd.state;
 
 import io.tenure.api.etcd.call.EtcdException;
 import io.tenure.api.etcd.proto.RangeRequest;
-import io.tenure.kv.store.DeletionRecord;
+import io.tenure.kv.store.UnfinishedDeletions;
 import java.util.function.LongFunction;
 
 /**
@@ -10,27 +10,30 @@ import java.util.function.LongFunction;
  *
  * @param base the oldest revision in the ring
  */
-public record PastRevisions(long compacted, long base, long newest, LongFunction<DeletionRecord> deletionAt) {
+public record PastRevisions(long compacted, long base, long newest, LongFunction<UnfinishedDeletions> deletionsAt) {
     /** For a request that names none. */
-    public static final PastRevisions UNUSED = new PastRevisions(View.NEVER_COMPACTED, 0, 0, _ -> null);
+    public static final PastRevisions UNUSED =
+            new PastRevisions(View.NEVER_COMPACTED, 0, 0, _ -> UnfinishedDeletions.NONE);
 
     public static PastRevisions in(View present) {
         return new PastRevisions(
                 present.compactedRevision(),
                 present.store().versions().base(),
                 present.revision(),
-                present.store()::deletionAt);
+                present.store().deletions()::at);
     }
 
     /**
-     * Returns why a Range cannot be read, or null. It may see no key of a large deletion as gone before the last one
-     * is, because a Txn can combine several Ranges.
+     * Returns why a Range cannot be read, or null. A Txn can combine several Ranges, so in the middle of a large
+     * deletion, they may see only the keys that are left of a range, and only those that are gone of a lease.
      */
     public EtcdException refusal(RangeRequest range) {
         EtcdException refusal = refusal(range.getRevision());
-        DeletionRecord deletion =
-                refusal == null && range.getRevision() > 0 ? deletionAt.apply(range.getRevision()) : null;
-        return deletion != null && deletion.hasBegunIn(RequestedKeys.of(range.getKey(), range.getRangeEnd()))
+        return refusal == null
+                        && range.getRevision() > 0
+                        && deletionsAt
+                                .apply(range.getRevision())
+                                .spoils(RequestedKeys.of(range.getKey(), range.getRangeEnd()))
                 ? EtcdException.compacted()
                 : refusal;
     }

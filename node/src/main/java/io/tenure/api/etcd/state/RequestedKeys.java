@@ -2,7 +2,6 @@ package io.tenure.api.etcd.state;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenure.kv.store.DeletionRecord;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Limits;
@@ -38,10 +37,5 @@ public final class RequestedKeys {
                 .setStart(UnsafeByteOperations.unsafeWrap(keys.start()))
                 .setEnd(UnsafeByteOperations.unsafeWrap(keys.end()))
                 .build();
-    }
-
-    /** Whether some of these keys are in the range of a deletion, which may be null. */
-    public static boolean meet(KeyInterval keys, DeletionRecord deletion) {
-        return deletion != null && deletion.range().overlaps(keys);
     }
 }

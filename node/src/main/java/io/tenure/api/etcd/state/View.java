@@ -1,9 +1,9 @@
 package io.tenure.api.etcd.state;
 
-import io.tenure.kv.store.DeletionRecord;
 import io.tenure.kv.store.RangeAt;
 import io.tenure.kv.store.RingSearch;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.store.UnfinishedDeletions;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.stage.TurnBudget;
@@ -20,8 +20,6 @@ public record View(StateMachine store, long revision, Predicate<byte[]> seesNext
     static final long NEVER_COMPACTED = -1;
 
     private static final byte[] COMPACTED_KEY = HiddenKeys.COMPACTED.toByteArray();
-
-    private static final byte[] DELETION_KEY = HiddenKeys.DELETION.toByteArray();
 
     public View(StateMachine store, long revision) {
         this(store, revision, RangeAt.EXACT);
@@ -48,9 +46,9 @@ public record View(StateMachine store, long revision, Predicate<byte[]> seesNext
         return lease == null ? 0 : LeaseKeys.ttlMillisIn(Records.value(lease));
     }
 
-    /** Returns the deletion that is unfinished at this revision, or null. */
-    public DeletionRecord deletion() {
-        return DeletionRecord.in(find(DELETION_KEY, true));
+    /** Returns what is partly deleted at this revision. */
+    public UnfinishedDeletions deletions() {
+        return store.deletions().at(revision);
     }
 
     /** Returns the record of the last compaction, or null. */

@@ -44,6 +44,9 @@ public final class EtcdModel {
     /** From each revision on, the start and the end of the keys that an unfinished deletion has removed, or nothing. */
     private final TreeMap<Long, List<ByteString>> partlyDeleted = new TreeMap<>(Map.of(0L, List.of()));
 
+    /** For each lease and from each revision on, the first and the last key that its end has left, or nothing. */
+    private final Map<Long, TreeMap<Long, List<ByteString>>> leftOfLeases = new TreeMap<>();
+
     /** Whether a request's {@code key} and {@code range_end} select a key. */
     public static boolean selects(ByteString start, ByteString end, ByteString key) {
         return end.isEmpty()
@@ -169,6 +172,36 @@ public final class EtcdModel {
         }
         ByteString first = ORDER.compare(start, gone.get(0)) < 0 ? gone.get(0) : start;
         return selects(start, end, first) && ORDER.compare(first, gone.get(1)) < 0;
+    }
+
+    /** Records what is left of a lease after an entry that has ended it or deleted it. */
+    public void setLeftOfLease(long revision, long id) {
+        List<Kv> left = keysOfLease(id, revision);
+        leftOfLeases
+                .computeIfAbsent(id, _ -> new TreeMap<>(Map.of(0L, List.of())))
+                .put(
+                        revision,
+                        left.isEmpty()
+                                ? List.of()
+                                : List.of(
+                                        left.getFirst().getKey(), left.getLast().getKey()));
+    }
+
+    /** Whether a lease has ended, but has not lost all its keys. */
+    public boolean isPartlyDeleted(long id, long revision) {
+        return leftOfLeases.containsKey(id)
+                && !leftOfLeases.get(id).floorEntry(revision).getValue().isEmpty();
+    }
+
+    /** Whether a request selects anything from the first to the last key that is left of such a lease. */
+    public boolean meetsLeftOfLease(long revision, ByteString start, ByteString end) {
+        return leftOfLeases.values().stream()
+                .map(history -> history.floorEntry(revision).getValue())
+                .filter(left -> !left.isEmpty())
+                .anyMatch(left -> {
+                    ByteString first = ORDER.compare(start, left.get(0)) < 0 ? left.get(0) : start;
+                    return selects(start, end, first) && ORDER.compare(first, left.get(1)) <= 0;
+                });
     }
 
     public long compactedAt(long revision) {

@@ -110,7 +110,9 @@ public final class Evaluation {
                         range.getRevision() != 0 && range.getRevision() < readable.oldest(), EtcdReply.COMPACTED))
                 .or(() -> errorIf(
                         range.getRevision() > 0
-                                && model.meetsPartlyDeleted(range.getRevision(), range.getKey(), range.getRangeEnd()),
+                                && (model.meetsPartlyDeleted(range.getRevision(), range.getKey(), range.getRangeEnd())
+                                        || model.meetsLeftOfLease(
+                                                range.getRevision(), range.getKey(), range.getRangeEnd())),
                         EtcdReply.COMPACTED));
     }
 

@@ -123,6 +123,23 @@ final class LeaseCallsTest {
     }
 
     @Test
+    void aRangeShowsNoPartOfTheKeysOfALeaseThatEndsInParts() {
+        granted(ID, 60);
+        Stream.of(keys("k".repeat(4000), 100))
+                .forEach(key -> node.call(EtcdMethod.PUT, put(key, "v").setLease(ID)));
+        long first = node.sweep(ID);
+        node.applyUpTo(first);
+
+        RecordedCall count = node.call(EtcdMethod.RANGE, all().setCountOnly(true));
+        assertThat(count.isOpen()).isTrue();
+        node.applyUpTo(node.sweep(ID));
+        node.run();
+
+        assertThat(count.response(RangeResponse.class).getCount()).isZero();
+        assertThat(node.call(EtcdMethod.RANGE, all().setRevision(first)).end()).isEqualTo(EtcdMessages.COMPACTED);
+    }
+
+    @Test
     void aRevocationReportsNoRevisionAtWhichItsKeysRemainEvenIfItsIdIsGrantedAgain() {
         granted(ID, 60);
         Stream.of(keys("k".repeat(4000), 100))
