@@ -7,7 +7,6 @@ import io.tenure.bench.fault.clients.ClientsCommand;
 import io.tenure.bench.fault.clients.EtcdFleetCommand;
 import io.tenure.bench.fault.failover.FailoverCommand;
 import io.tenure.bench.fault.members.MembershipCommand;
-import io.tenure.bench.fault.ports.FuzzPortsCommand;
 import io.tenure.bench.fault.scenarios.ScenariosCommand;
 import io.tenure.bench.fault.security.SecurityCommand;
 import io.tenure.bench.fault.transactions.TransactionsCommand;
@@ -55,7 +54,6 @@ import picocli.CommandLine.Spec;
             BigDataCommand.class,
             ScenariosCommand.class,
             StallsCommand.class,
-            FuzzPortsCommand.class,
             EchoCommand.class,
             CompareBuildsCommand.class,
             CompareEtcdCommand.class,
@@ -81,7 +79,6 @@ public final class Bench implements Runnable {
               clients             Take thousands of clients through a failover.
               etcd-fleet          The same with etcd's clients, also on etcd.
               flips               Check that a node repairs flipped bits in its files.
-              fuzz-ports          Send malformed frames to the client and peer ports.
               scenarios           Run the six scenarios of the course assignment.
 
             Measure a local cluster:

@@ -2,8 +2,8 @@ package io.tenure.bench.measure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.readme.Readme;
-import io.tenure.bench.readme.Shell;
+import io.tenure.bench.harness.process.Shell;
+import io.tenure.manual.Repository;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +21,7 @@ final class WideIT {
         String command =
                 "java -jar bench/target/bench.jar wide --systems tenure --seconds 0.02 --only 'Get 100 B;|100000 keys .kv'"
                         + " --jvm-options=-XX:TieredStopAtLevel=1";
-        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
+        Shell run = Shell.run(Repository.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
         assertThat(run.exitCode()).as(run.output()).isZero();
         for (String port : List.of("grpc", "json", "sdk", "redis", "http", "kv")) {
             assertThat(run.output()).containsPattern("\\(" + port + "\\) \\| [1-9]");

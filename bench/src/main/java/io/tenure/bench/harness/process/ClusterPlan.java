@@ -103,7 +103,7 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
     }
 
     /** Runs {@code node.jar} and waits until it exits. */
-    CommandResult run(String... arguments) throws IOException, InterruptedException {
+    public CommandResult run(String... arguments) throws IOException, InterruptedException {
         return CommandResult.of(command(arguments));
     }
 

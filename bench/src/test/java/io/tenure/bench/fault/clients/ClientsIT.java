@@ -3,8 +3,8 @@ package io.tenure.bench.fault.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tenure.bench.readme.Readme;
-import io.tenure.bench.readme.Shell;
+import io.tenure.bench.harness.process.Shell;
+import io.tenure.manual.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +23,7 @@ final class ClientsIT {
         String command = "java -jar bench/target/bench.jar clients --balancer --events start,kill --clients 9"
                 + " --watchers 1 --locks 9 --lock-ttl 15 --settle 1 --profile geo"
                 + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch' --data " + Shell.quoted(data);
-        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
+        Shell run = Shell.run(Repository.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
         assertThat(run.exitCode()).as(run.output()).isIn(0, 1);
         assertThat(run.output())
                 .containsPattern("start: all were registered after \\d+ ms; the limit is 60 s")

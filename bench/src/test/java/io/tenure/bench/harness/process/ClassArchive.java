@@ -4,10 +4,9 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.readme.Readme;
-import io.tenure.bench.readme.Shell;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
+import io.tenure.manual.Repository;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -89,8 +88,8 @@ public enum ClassArchive {
     /** Runs the jar with {@code listOption}, which records the classes that it loads. */
     abstract void train(String listOption, Path directory) throws IOException, InterruptedException;
 
-    Path jar() {
-        return Readme.ROOT.resolve(jar).toAbsolutePath().normalize();
+    public Path jar() {
+        return Repository.ROOT.resolve(jar).toAbsolutePath().normalize();
     }
 
     /** Returns the JVM option that uses the archive. It works only for the jar in its original place. */

@@ -3,8 +3,8 @@ package io.tenure.bench.measure.bigdata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.harness.process.ClassArchive;
-import io.tenure.bench.readme.Readme;
-import io.tenure.bench.readme.Shell;
+import io.tenure.bench.harness.process.Shell;
+import io.tenure.manual.Repository;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +26,7 @@ final class BigDataIT {
                         + " --setting 'placement: {byHealth: false}'"
                         + " --jvm-options '" + nodeOptions() + "' --data "
                         + scratch.resolve("data");
-        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
+        Shell run = Shell.run(Repository.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
         assertThat(run.exitCode()).as(run.output()).isZero();
         assertThat(run.output())
                 .containsPattern("40000 keys written .*; 0 elections, longest GC pause [1-9]\\d* ms")
@@ -43,6 +43,6 @@ final class BigDataIT {
     /** The path of the archive is relative, because the options are split at spaces. */
     private static String nodeOptions() throws Exception {
         return "-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch "
-                + ClassArchive.NODE.option().replace(Readme.ROOT + "/", "");
+                + ClassArchive.NODE.option().replace(Repository.ROOT + "/", "");
     }
 }

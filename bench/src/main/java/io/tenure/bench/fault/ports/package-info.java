@@ -1,2 +1,0 @@
-/** Tests the ports of running nodes with random and mutated frames. */
-package io.tenure.bench.fault.ports;
