@@ -18,12 +18,13 @@
 
   <modules>
     <module>protocol</module>
+    <module>node/harness</module>
     <module>client</module>
     <module>node</module>
     <module>client/testkit</module>
-    <!-- Before bench, whose tests run the release archive. -->
-    <module>deploy</module>
     <module>bench</module>
+    <module>client/end-to-end</module>
+    <module>deploy</module>
   </modules>
 
   <!-- All versions of dependencies and plugins are set here. -->
@@ -147,6 +148,22 @@
       <dependency>
         <groupId>io.tenure</groupId>
         <artifactId>node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.tenure</groupId>
+        <artifactId>harness</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tenure</groupId>
+        <artifactId>bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tenure</groupId>
+        <artifactId>bench</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>harness</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>node</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
@@ -85,24 +89,6 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The history checker and the other classes that bench.jar shares with the node's tests. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>harness</id>
-            <goals>
-              <goal>add-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../node/src/harness/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -140,29 +126,24 @@
               <includes>
                 <include>**/${packaged.tests}.java</include>
               </includes>
-              <excludes>
-                <exclude>**/release/*</exclude>
-              </excludes>
-              <!-- The longest tests are in the package deploy. If one of them came last, it would run alone. -->
               <runOrder>alphabetical</runOrder>
             </configuration>
           </execution>
-          <!--
-            These tests run commands as users type them, with the default timeouts, so no cluster under load runs beside
-            them.
-          -->
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- The tests of the later modules use ClassArchive and Shell. -->
           <execution>
-            <id>release</id>
-            <phase>integration-test</phase>
+            <id>attach-tests</id>
             <goals>
-              <goal>test</goal>
+              <goal>test-jar</goal>
             </goals>
             <configuration>
-              <skip>${shade.skip}</skip>
-              <includes>
-                <include>**/release/${packaged.tests}.java</include>
-              </includes>
-              <forkCount>1</forkCount>
+              <!-- Maven resolves this jar even if it compiles no tests, so an empty one must exist then. -->
+              <skip>false</skip>
             </configuration>
           </execution>
         </executions>

@@ -21,17 +21,20 @@ describe_product() { # NAME
     node | tests) module=node ;;
     bench | benchmarks) module=bench ;;
     peers) module=bench/peers ;;
+    end-to-end) module=client/end-to-end ;;
   esac
   file="$root/$module/target/$1.jar"
-  [[ "$module" != bench* ]] || sources+=(node/src/harness deploy/jvm.options {bench,"$module"}/{pom.xml,src/main})
-  if [ "$1" = tests ]; then
-    file="$root/node/target/test.classpath"
-    sources+=(protocol/src/test node/src/{harness,test/java,test/resources})
+  [[ "$module" != bench* ]] || sources+=(node/harness/{pom.xml,src/main} deploy/jvm.options {bench,"$module"}/{pom.xml,src/main})
+  if [ "$1" = tests ] || [ "$1" = end-to-end ]; then
+    file="$root/$module/target/test.classpath"
+    sources+=(protocol/src/test node/harness/{pom.xml,src/main} node/src/test/{java,resources})
   fi
+  [ "$1" != end-to-end ] || sources+=({bench,"$module"}/{pom.xml,src})
 }
 
-# Each NAME is a jar (kv, node, bench, benchmarks or peers), or "tests". That stands for the node's test classes, and
-# the list of their libraries in node/target/test.classpath. Returns 1 if the build fails.
+# Each NAME is a jar (kv, node, bench, benchmarks or peers), "tests" or "end-to-end". These stand for the test classes
+# of node and of client/end-to-end, and the list of their libraries in target/test.classpath. Returns 1 if the build
+# fails.
 build_if_outdated() { # NAME...
   local name file module sources files=() modules="" arguments=(package) is_missing=no newer="" begun status=0
   for name in "$@"; do
@@ -41,7 +44,9 @@ build_if_outdated() { # NAME...
     if [ -f "$file" ]; then newer="$newer$(cd "$root" && find "${sources[@]}" -newer "$file" -type f)"; else is_missing=yes; fi
     case "$name" in
       peers) arguments+=(-Ppeers) ;;
-      tests) arguments+=(dependency:build-classpath -Dmaven.test.skip=false -Dmdep.outputFile=target/test.classpath) ;;
+      tests | end-to-end)
+        arguments+=(dependency:build-classpath -Dmaven.test.skip=false -Dmdep.outputFile=target/test.classpath)
+        ;;
     esac
   done
   [ "$is_missing" = yes ] || [ -n "$newer" ] || return 0

@@ -40,7 +40,10 @@ trap 'rm -rf "$work" 2> /dev/null || sudo rm -rf "$work"' EXIT
 git clone -q "$url" "$work/first"
 "$work/first/deploy/docker/test/check.sh"
 [ "$only_containers" = no ] || exit 0
-(cd "$work/first" && mvn -B -q package -Ppackages -Dtest=GettingStartedIT,ArchiveIT -Dsurefire.failIfNoSpecifiedTests=false)
+(
+  cd "$work/first" && mvn -B -q package -DskipTests -Ppackages
+  mvn -B -q test -Dtest=GettingStartedIT,ArchiveIT -Dsurefire.failIfNoSpecifiedTests=false
+)
 (
   umask 077
   git clone -q "$url" "$work/second clone"
@@ -56,7 +59,7 @@ for file in "$work"/first/deploy/target/*.{tar.gz,deb}; do
 done
 "$work/first/deploy/debian/test/check.sh"
 (cd "$work/first" && mvn -B -q verify -Pmeasuring && TENURE_TEST_SUDO="$([ "$EUID" -eq 0 ] || echo yes)" mvn -B -q verify -Plong)
-"$work/first/.ci/check-skips" "$work/first/.ci/allowed-skips.txt" "$work"/first/{node,bench}/target/surefire-reports
+"$work/first/.ci/check-skips" "$work/first/.ci/allowed-skips.txt" "$work"/first/{node,bench,client/end-to-end,deploy}/target/surefire-reports
 as_root=(env)
 [ "$EUID" -eq 0 ] || as_root=(sudo env "PATH=$PATH" "JAVA_HOME=${JAVA_HOME:-}")
 "${as_root[@]}" "$work/first/bench/etcd-clients.sh" --release --jar "$work/first/node/target/node.jar"

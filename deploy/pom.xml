@@ -10,21 +10,96 @@
   </parent>
 
   <artifactId>deploy</artifactId>
-  <packaging>pom</packaging>
   <name>Tenure release archive</name>
   <description>Builds target/tenure-VERSION.tar.gz and its checksum, and with -Ppackages the Debian packages.</description>
 
-  <!-- This dependency makes Maven build node.jar and kv.jar first. -->
+  <properties>
+    <!-- This module has no jar. -->
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
+  <!-- These dependencies also make Maven build node.jar and kv.jar first. -->
   <dependencies>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>bench</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>bench</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>node</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
     <finalName>tenure-${project.version}</finalName>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <properties>
+            <!-- Tests run in parallel only if their class opts in. -->
+            <configurationParameters>
+              junit.jupiter.execution.parallel.enabled = true
+            </configurationParameters>
+          </properties>
+        </configuration>
+        <executions>
+          <!-- Tests that start nodes as processes need their jar, which the phase `package` makes. -->
+          <execution>
+            <id>processes</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${shade.skip}</skip>
+              <includes>
+                <include>**/${packaged.tests}.java</include>
+              </includes>
+              <excludes>
+                <exclude>**/release/*</exclude>
+              </excludes>
+              <!-- The longest tests deploy over ssh. If one of them came last, it would run alone. -->
+              <runOrder>alphabetical</runOrder>
+            </configuration>
+          </execution>
+          <!--
+            These tests run commands as users type them, with the default timeouts, so no cluster under load runs beside
+            them.
+          -->
+          <execution>
+            <id>release</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${shade.skip}</skip>
+              <includes>
+                <include>**/release/${packaged.tests}.java</include>
+              </includes>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
@@ -165,7 +240,6 @@
             <artifactId>jdeb</artifactId>
             <version>${jdeb.version}</version>
             <configuration>
-              <skipPOMs>false</skipPOMs>
               <attach>false</attach>
             </configuration>
             <executions>

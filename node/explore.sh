@@ -48,6 +48,6 @@ if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOM
 flags=(-XX:+UseSerialGC -XX:MaxRAMPercentage=65)
 
 if [ $# -eq 0 ]; then set -- --ticks 0; fi
-classes=node/target/test-classes:node/target/classes:$jar
+classes=node/target/test-classes:node/harness/target/classes:node/target/classes:$jar
 if [ -n "${TENURE_SIM_CLASSES:-}" ]; then classes=$TENURE_SIM_CLASSES:$classes; fi
 exec "$java" "${flags[@]}" -cp "$classes" io.tenure.explore.Explore "$@"

@@ -29,9 +29,9 @@ if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOM
 
 if [ "${1:-}" = ports ]; then
   shift
-  jar=bench/target/bench.jar
-  build_if_outdated node bench
-  exec "$java" -jar "$jar" fuzz-ports --node-jar node/target/node.jar "$@"
+  build_if_outdated node end-to-end
+  classes=client/end-to-end/target/test-classes:$(cat client/end-to-end/target/test.classpath)
+  exec "$java" --enable-native-access=ALL-UNNAMED -cp "$classes" io.tenure.processes.fuzz.FuzzPortsCommand "$@"
 fi
 
 target=all

@@ -9,7 +9,7 @@
 #
 # Exit code 0: all mutants were killed; 1: a mutant survived or the build failed; 2: bad arguments.
 # TENURE_TEST_CLASSPATH: the libraries of the node's tests. If it is set, Maven does not run, and the classes in
-# */target must be up to date. Each Maven run of this script leaves a suitable value in node/target/test.classpath.
+# each target must be up to date. Each Maven run of this script leaves a suitable value in node/target/test.classpath.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 cd "$root"
@@ -24,9 +24,21 @@ for argument in "$@"; do
   fi
 done
 
+# The end-to-end tests take longer to build, so they are built only if a chosen mutant names one.
+needs_end_to_end() { # ARGUMENT...
+  local name killer names=()
+  for name in "$@"; do [ "$name" = --explored ] || names+=("$name"); done
+  [ "${#names[@]}" -gt 0 ] || return 0
+  for name in "${names[@]}"; do
+    killer=$(sed -n 's/^Killed by: \([A-Za-z0-9]*\).*/\1/p' "node/src/test/mutants/$name.mutant")
+    [ -z "$(find client/end-to-end/src -name "$killer.java")" ] || return 0
+  done
+  return 1
+}
+
 libraries=${TENURE_TEST_CLASSPATH:-}
 if [ -z "$libraries" ]; then
-  build_if_outdated tests
+  if needs_end_to_end "$@"; then build_if_outdated end-to-end; else build_if_outdated tests; fi
   libraries=$(cat node/target/test.classpath)
 fi
 
@@ -40,7 +52,7 @@ read -ra opens <<< "$(sed -n '/<test.opens>/,/<\/test.opens>/s/^ *--/--/p' pom.x
 flags+=("${opens[@]}")
 
 classes=
-for module in node client protocol; do
+for module in node node/harness client client/end-to-end protocol; do
   classes=$classes$PWD/$module/target/test-classes:$PWD/$module/target/classes:
 done
 

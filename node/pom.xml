@@ -92,6 +92,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>harness</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
@@ -146,75 +151,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <!-- The plugin does not delete outdated classes, so clean this module after you remove a message. -->
-          <protoc>${protobuf.version}</protoc>
-          <sourceDirectories>
-            <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
-          </sourceDirectories>
-          <outputDirectory>${project.build.directory}/generated-sources/protobuf</outputDirectory>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <!-- Generated code is compiled first, without the linters, so that all of them can run on the other code. -->
-          <execution>
-            <id>compile-generated</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.build.directory}/generated-sources/protobuf</compileSourceRoot>
-              </compileSourceRoots>
-              <showWarnings>false</showWarnings>
-              <failOnWarning>false</failOnWarning>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.basedir}/src/main/java</compileSourceRoot>
-              </compileSourceRoots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The history checker and the other classes that bench.jar shares with the node's tests. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>harness</id>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>src/harness/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -284,7 +220,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The tests of bench write their logs with LogFileListener, too. -->
+          <!-- The tests of the later modules use ClusterWithPorts, LogFileListener and the package manual. -->
           <execution>
             <id>attach-tests</id>
             <goals>

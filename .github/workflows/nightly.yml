@@ -41,4 +41,4 @@ jobs:
         with:
           cache: maven
       - run: mvn -B verify -Plong
-      - run: .ci/check-skips .ci/allowed-skips.txt {node,bench}/target/surefire-reports
+      - run: .ci/check-skips .ci/allowed-skips.txt {node,bench,client/end-to-end,deploy}/target/surefire-reports

@@ -57,6 +57,16 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>harness</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>

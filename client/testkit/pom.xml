@@ -31,6 +31,18 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The kit finds ports and controls processes with two classes of the harness, which its jar includes. -->
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>harness</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- This dependency makes Maven build node.jar first. Applications do not inherit it. -->
     <dependency>
       <groupId>io.tenure</groupId>
@@ -56,18 +68,6 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
-          <!-- The kit finds ports and controls processes with the same classes as Tenure's own tests. -->
-          <execution>
-            <id>harness</id>
-            <goals>
-              <goal>add-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../../node/src/harness/java</source>
-              </sources>
-            </configuration>
-          </execution>
           <!-- The examples are compiled here for the linters. `.ci/check-builds sdk` runs their tests. -->
           <execution>
             <id>examples</id>
@@ -82,17 +82,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <includes>
-            <include>io/tenure/testkit/*.java</include>
-            <include>**/FreePorts.java</include>
-            <include>**/NodeProcess.java</include>
-          </includes>
-        </configuration>
       </plugin>
       <!-- The node is a jar inside the kit's jar, so none of its libraries is on the application's class path. -->
       <plugin>
@@ -110,6 +99,9 @@
               <skip>${shade.skip}</skip>
               <target>
                 <copy file="../../node/target/node.jar" todir="${project.build.outputDirectory}/io/tenure/testkit" overwrite="true"/>
+                <copy todir="${project.build.outputDirectory}" overwrite="true">
+                  <fileset dir="../../node/harness/target/classes" includes="**/FreePorts*.class,**/NodeProcess*.class"/>
+                </copy>
                 <copy todir="${project.build.outputDirectory}/META-INF/licenses">
                   <fileset file="../../LICENSE"/>
                   <fileset dir="../../deploy/licenses"/>
@@ -168,11 +160,6 @@
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
-            <configuration>
-              <includes>
-                <include>io/tenure/testkit/*.java</include>
-              </includes>
-            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -13,9 +13,11 @@ COPY bench/pom.xml bench/
 COPY deploy/pom.xml deploy/
 COPY protocol/ protocol/
 COPY client/pom.xml client/
+COPY client/end-to-end/pom.xml client/end-to-end/
 COPY client/testkit/pom.xml client/testkit/
 COPY client/src/main/ client/src/main/
 COPY node/pom.xml node/
+COPY node/harness/pom.xml node/harness/
 COPY node/src/main/ node/src/main/
 RUN if [ "$JARS" = source ]; then \
       sed -i 's/\r$//' .mvn/*.config \

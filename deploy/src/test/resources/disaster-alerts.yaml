@@ -1,5 +1,5 @@
 # For "promtool test rules", which MonitoringTest runs.
-rule_files: [../../../../deploy/monitoring/alerts.yaml]
+rule_files: [../../../monitoring/alerts.yaml]
 tests:
   - name: a failover and a rejoin are quiet, and an empty cluster after two hours of outage is not
     interval: 1m

@@ -2,6 +2,7 @@ package io.tenure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.manual.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,14 +13,12 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code BUGS_OF_OTHER_SYSTEMS.md} names only tests that exist, and lists every scenario test. */
 @Tag("rules")
 final class BugsOfOtherSystemsTest {
-    private static final List<String> MODULES = List.of("protocol", "client", "node", "bench");
     private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\|[^|]+\\|([^|]+)\\|");
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
     private static final Pattern TEST = Pattern.compile("@(?:ParameterizedTest|Test|Property)\\b[^;]*?void (\\w+)\\(");
@@ -27,17 +26,14 @@ final class BugsOfOtherSystemsTest {
     /** Text of each source file of tests, by the name of its class. */
     private final Map<String, String> tests = new TreeMap<>();
 
-    private final Path folder = TidyTest.root().resolve("node/src/test");
+    private final Path folder = Repository.ROOT.resolve("node/src/test");
     private final List<MatchResult> rows = ROW.matcher(read(folder.resolve("BUGS_OF_OTHER_SYSTEMS.md")))
             .results()
             .toList();
 
-    BugsOfOtherSystemsTest() throws IOException {
-        for (String module : MODULES) {
-            try (Stream<Path> paths = Files.walk(TidyTest.root().resolve(module).resolve("src/test/java"))) {
-                paths.filter(path -> path.toString().endsWith(".java"))
-                        .forEach(path -> tests.put(path.getFileName().toString().replace(".java", ""), read(path)));
-            }
+    BugsOfOtherSystemsTest() {
+        for (String file : Repository.files(".*/src/test/java/.*\\.java")) {
+            tests.put(Path.of(file).getFileName().toString().replace(".java", ""), Repository.read(file));
         }
     }
 

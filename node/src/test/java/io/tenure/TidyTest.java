@@ -3,9 +3,6 @@ package io.tenure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.manual.Repository;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +11,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,9 +19,6 @@ import org.junit.jupiter.api.Test;
 final class TidyTest {
 
     private static final int METHOD_LINES_MAX = 70;
-
-    private static final List<String> MODULES =
-            List.of("protocol", "client", "client/testkit", "client/examples", "node", "bench");
 
     private static final Pattern UNFINISHED = Pattern.compile("\\b(?:TO" + "DO|FIX" + "ME)\\b");
     private static final Pattern SLEEP = Pattern.compile("\\bThread\\s*\\.\\s*sleep\\b|\\bimport static .*\\.sleep;");
@@ -45,6 +38,11 @@ final class TidyTest {
 
         boolean isProduct() {
             return path.toString().replace('\\', '/').contains("/src/main/java/");
+        }
+
+        /** A package may have classes in several modules. */
+        String packagePath() {
+            return path.getParent().toString().replace('\\', '/').replaceFirst(".*?/java/", "");
         }
 
         String at(int line) {
@@ -67,16 +65,16 @@ final class TidyTest {
 
     @Test
     void packagesAreDescribed() {
-        List<String> complaints = new ArrayList<>();
-        for (Source source : SOURCES) {
-            Path folder = source.path.getParent();
-            if (source.isProduct() && !Files.exists(root().resolve(folder).resolve("package-info.java"))) {
-                complaints.add(folder.resolve("package-info.java") + ":1 is missing");
-            }
-        }
-        assertThat(complaints.stream().distinct())
-                .as("packages without description")
-                .isEmpty();
+        List<String> described = SOURCES.stream()
+                .filter(source -> source.path.endsWith("package-info.java"))
+                .map(Source::packagePath)
+                .toList();
+        assertThat(SOURCES.stream()
+                        .filter(Source::isProduct)
+                        .map(Source::packagePath)
+                        .distinct())
+                .as("packages, each of which needs a package-info.java")
+                .isSubsetOf(described);
     }
 
     /**
@@ -84,7 +82,7 @@ final class TidyTest {
      * class.
      */
     @Test
-    void internalDocsNameOnlyCodeThatExists() throws IOException {
+    void internalDocsNameOnlyCodeThatExists() {
         Map<String, String> textByType = new HashMap<>();
         for (Source source : SOURCES) {
             String text = String.join("\n", source.lines);
@@ -96,7 +94,7 @@ final class TidyTest {
         }
         List<String> complaints = new ArrayList<>();
         for (String page : Repository.files("(ARCHITECTURE|docs/internals/(?!etcd|profiles|testing).*)\\.md")) {
-            Matcher named = CODE_IN_A_PAGE.matcher(Files.readString(root().resolve(page)));
+            Matcher named = CODE_IN_A_PAGE.matcher(Repository.read(page));
             while (named.find()) {
                 String text = textByType.getOrDefault(named.group(1), "");
                 String member = named.group(2) == null ? named.group(1) : named.group(2);
@@ -197,21 +195,12 @@ final class TidyTest {
 
     private static List<Source> sources() {
         List<Source> sources = new ArrayList<>();
-        for (String module : MODULES) {
-            Path folder = root().resolve(module).resolve("src");
-            try (Stream<Path> paths = Files.walk(folder)) {
-                for (Path path : paths.filter(p -> p.toString().endsWith(".java"))
-                        .sorted()
-                        .toList()) {
-                    String text = Files.readString(path);
-                    sources.add(new Source(
-                            root().relativize(path),
-                            text.lines().toList(),
-                            withoutNoise(text).lines().toList()));
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        for (String file : Repository.files("(?!bench/peers/)[^/]+(/[^/]+)?/src/.*\\.java")) {
+            String text = Repository.read(file);
+            sources.add(new Source(
+                    Path.of(file),
+                    text.lines().toList(),
+                    withoutNoise(text).lines().toList()));
         }
         assertThat(sources).isNotEmpty();
         return sources;
@@ -221,17 +210,5 @@ final class TidyTest {
         return NOISE.matcher(text)
                 .replaceAll(noise -> Matcher.quoteReplacement("\n".repeat((int)
                         noise.group().chars().filter(c -> c == '\n').count())));
-    }
-
-    /** Returns the repository's root directory, whichever subdirectory the tests were started in. */
-    static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(folder.resolve("protocol/src"))) {
-            folder = folder.getParent();
-            if (folder == null) {
-                throw new IllegalStateException("not started inside the repository");
-            }
-        }
-        return folder;
     }
 }

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +29,7 @@ final class JvmOptionsTest {
                 .filter(line -> line.startsWith("-"))
                 .toList();
         assertThat(options).hasSizeGreaterThan(10);
-        for (Path file : filesIn("deploy")) {
+        for (Path file : filesMatching("deploy/(?!src/).*")) {
             String text = Files.readString(file);
             if (!file.equals(FILE)) {
                 // deploy/lib names G1 to replace it, and to create the class data archive, which needs it.
@@ -43,7 +42,7 @@ final class JvmOptionsTest {
                         .isFalse();
             }
         }
-        for (Path file : filesIn("bench/src/main/java")) {
+        for (Path file : filesMatching("bench/src/main/java/.*")) {
             assertThat(file).content().doesNotContain("InlineSmallCode", "MetaspaceSize", "G1HeapRegionSize");
         }
     }
@@ -129,11 +128,7 @@ final class JvmOptionsTest {
                 List.of("sh", "-euc", script));
     }
 
-    private static List<Path> filesIn(String directory) throws Exception {
-        try (Stream<Path> files = Files.walk(Repository.ROOT.resolve(directory))) {
-            return files.filter(Files::isRegularFile)
-                    .filter(file -> !file.startsWith(Repository.ROOT.resolve("deploy/target")))
-                    .toList();
-        }
+    private static List<Path> filesMatching(String regex) {
+        return Repository.files(regex).stream().map(Repository.ROOT::resolve).toList();
     }
 }

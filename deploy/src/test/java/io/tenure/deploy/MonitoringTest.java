@@ -33,7 +33,7 @@ final class MonitoringTest {
     void theAlertsForDisastersFireOnlyAfterOne(@TempDir Path scratch) throws Exception {
         assumeTrue(Shell.has("promtool"), "no promtool on this machine");
         Shell tested = Shell.run(
-                Repository.ROOT.resolve("bench/src/test/resources"),
+                Repository.ROOT.resolve("deploy/src/test/resources"),
                 scratch.resolve("out"),
                 List.of("promtool", "test", "rules", "disaster-alerts.yaml"));
         assertThat(tested.exitCode()).as(tested.output()).isZero();

@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.harness.process.Shell;
 import io.tenure.manual.Repository;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,18 +22,9 @@ final class ShellcheckTest {
     void shellcheckReportsNoProblemInAnyScript() throws Exception {
         assumeTrue(Shell.has("shellcheck"), "no shellcheck on this machine");
         List<String> command = new ArrayList<>(List.of("shellcheck", "-S", "warning", "-x", "-P", "."));
-        try (Stream<Path> deploy = Files.walk(Repository.ROOT.resolve("deploy"));
-                Stream<Path> bench = Files.list(Repository.ROOT.resolve("bench"));
-                Stream<Path> ci = Files.list(Repository.ROOT.resolve(".ci"))) {
-            for (Path file : Stream.concat(deploy, Stream.concat(bench, ci))
-                    .filter(Files::isRegularFile)
-                    .filter(file -> !file.startsWith(Repository.ROOT.resolve("deploy/target")))
-                    .sorted()
-                    .toList()) {
-                if (file.toString().matches(".*\\.(sh|bash)")
-                        || Files.readString(file).startsWith("#!")) {
-                    command.add(Repository.ROOT.relativize(file).toString());
-                }
+        for (String file : Repository.files("deploy/(?!src/).*|bench/(clients/)?[^/]*|[.]ci/.*")) {
+            if (file.matches(".*[.](sh|bash)") || Repository.read(file).startsWith("#!")) {
+                command.add(file);
             }
         }
         Shell checked = Shell.run(Repository.ROOT, scratch.resolve("out"), command);

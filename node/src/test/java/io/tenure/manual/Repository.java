@@ -14,12 +14,21 @@ import java.util.Set;
 /** The files of the checkout, without build output. Names are relative to the root and use slashes. */
 public final class Repository {
 
-    /** Tests run in the directory of their module. */
-    public static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+    public static final Path ROOT = findRoot();
 
     private static final Set<String> SKIPPED = Set.of(".git", "target", "node_modules", "assignment");
 
     private Repository() {}
+
+    /** Tests run in the directory of their module, which may lie inside another. */
+    private static Path findRoot() {
+        for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
+            if (Files.isDirectory(folder.resolve("protocol/src"))) {
+                return folder;
+            }
+        }
+        throw new IllegalStateException("not started inside the repository");
+    }
 
     /** Returns the sorted names that match the regular expression. */
     public static List<String> files(String regex) {

@@ -1,5 +1,6 @@
 package io.tenure.mutants;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ final class Checkout {
             mainFiles.addAll(filesIn(root.resolve(module).resolve("src/main/java")));
             testFiles.addAll(filesIn(root.resolve(module).resolve("src/test/java")));
         }
+        testFiles.addAll(filesIn(root.resolve("client/end-to-end/src/test/java")));
     }
 
     /** Returns the checkout that contains the working directory. */
@@ -63,11 +65,8 @@ final class Checkout {
 
     /** Returns the qualified name of a test class. */
     String testClass(String simpleName) {
-        Path file = root.relativize(testFile(simpleName));
-        List<String> parts = new ArrayList<>();
-        // Skips MODULE/src/test/java.
-        file.subpath(4, file.getNameCount() - 1).forEach(part -> parts.add(part.toString()));
-        return String.join(".", parts) + "." + simpleName;
+        String file = root.relativize(testFile(simpleName)).toString().replace(File.separatorChar, '.');
+        return file.replaceAll(".*[.]src[.]test[.]java[.]|[.]java$", "");
     }
 
     String testSource(String simpleName) {

@@ -11,6 +11,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
+import io.tenure.manual.Repository;
 import io.tenure.protocol.Limits;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
@@ -83,11 +84,11 @@ final class OperationsTest {
             throws IOException {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         example.accept(client, new PrintStream(printed, true, StandardCharsets.UTF_8));
-        List<String> code = Files.readAllLines(Path.of("src/test/java/io/tenure/server/" + name + ".java")).stream()
+        List<String> code = Files.readAllLines(Path.of("src/test/java/io/tenure/sdk/" + name + ".java")).stream()
                 .filter(line -> line.startsWith(" ".repeat(8)))
                 .map(line -> line.substring(8))
                 .toList();
-        assertThat(Files.readAllLines(Path.of("../docs", page)))
+        assertThat(Files.readAllLines(Repository.ROOT.resolve("docs", page)))
                 .filteredOn(line -> !line.isEmpty())
                 .containsSequence(code);
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())

@@ -23,6 +23,7 @@ import io.tenure.client.security.Credentials;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
 import io.tenure.client.security.User;
+import io.tenure.manual.Repository;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.Await;
@@ -81,7 +82,7 @@ final class SecuredClientTest {
                 new PrintStream(printed, true, StandardCharsets.UTF_8));
         assertThat(root.get("app/greeting")).contains("hello");
 
-        String source = Files.readString(Path.of("src/test/java/io/tenure/server/SecuredExample.java"));
+        String source = Files.readString(Path.of("src/test/java/io/tenure/sdk/SecuredExample.java"));
         assertThat(source)
                 .contains("// " + printed.toString(StandardCharsets.UTF_8).strip() + "\n");
         List<String> bodies = Stream.of(source.split("\n    static void ", -1))
@@ -89,7 +90,7 @@ final class SecuredClientTest {
                 .map(method -> method.substring(method.indexOf("{\n") + 2, method.indexOf("\n    }"))
                         .stripIndent())
                 .toList();
-        String page = Files.readString(Path.of("../docs/java-sdk.md"));
+        String page = Repository.read("docs/java-sdk.md");
         assertThat(bodies).hasSize(2).allSatisfy(body -> assertThat(page).contains("```java\n" + body + "\n```"));
     }
 

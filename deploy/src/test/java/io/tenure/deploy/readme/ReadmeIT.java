@@ -42,7 +42,11 @@ final class ReadmeIT {
 
     private static final List<String> PARTS = List.of(
             "pom.xml",
-            "deploy",
+            "deploy/bin",
+            "deploy/build.sh",
+            "deploy/jvm.options",
+            "deploy/lib",
+            "deploy/local",
             "protocol/pom.xml",
             "protocol/src/main",
             "node/pom.xml",

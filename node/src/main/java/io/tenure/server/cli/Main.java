@@ -131,7 +131,7 @@ final class Main implements Callable<Integer> {
     /** Changes settings of the whole JVM, which Netty and picocli read at their first use. */
     private static void configureLibraries() {
         Properties properties = System.getProperties();
-        // Netty's leak detection takes a stack trace for one in 128 buffers; bench.jar fuzz-ports looks for leaks.
+        // Netty's leak detection takes a stack trace for one in 128 buffers; node/fuzz.sh ports looks for leaks.
         properties.putIfAbsent("io.netty.leakDetection.level", "disabled");
         // Registering Netty's events starts the flight recorder's machinery.
         properties.putIfAbsent("io.netty.jfr.enabled", "false");

@@ -52,7 +52,8 @@ public final class NodeConnection implements Closeable {
     }
 
     /** Connects like a client on the machine with this {@link MachineId}. */
-    public NodeConnection(HostPort address, Duration timeout, SocketFactory sockets, long machineId) throws IOException {
+    public NodeConnection(HostPort address, Duration timeout, SocketFactory sockets, long machineId)
+            throws IOException {
         socket = sockets.createSocket();
         try {
             socket.setTcpNoDelay(true);

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bench.jar fuzz-ports}, which {@code node/fuzz.sh ports} calls. */
+/** The program behind {@code node/fuzz.sh ports}. */
 @Command(
-        name = "fuzz-ports",
+        name = "fuzz.sh ports",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
@@ -48,6 +49,10 @@ public final class FuzzPortsCommand implements Callable<Integer> {
 
     @Option(names = "--profile", paramLabel = "NAME", description = "timing of the nodes (${DEFAULT-VALUE})")
     private String profile = "geo";
+
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new FuzzPortsCommand()).execute(args));
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
