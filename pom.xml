@@ -53,7 +53,7 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <xchart.version>4.0.4</xchart.version>
 
-    <!-- The console's libraries. bench/console/package.json names the same versions, for their types. -->
+    <!-- The console's libraries. bench/clients/console/package.json names the same versions, for their types. -->
     <htm.version>3.1.1</htm.version>
     <!-- Versions 10.26.5 to 10.28.1 have CVE-2026-22028. Move on only to a WebJar of 10.28.2 or later. -->
     <preact.version>10.26.4</preact.version>

@@ -9,11 +9,11 @@
 #                    [--screenshots DIR] writes pictures of every view instead, in several states and themes
 #
 # It needs the jars (mvn package -DskipTests), Node.js 26 or later with npm, and Chromium: in the PATH, or named by
-# CHROMIUM. The tools of bench/console/package.json are installed into bench/target.
+# CHROMIUM. The tools of bench/clients/console/package.json are installed into bench/target.
 # Exit code 0: all checks passed; 1: one failed; 2: they could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
-checks="$root/bench/console"
+checks="$root/bench/clients/console"
 tools="$root/bench/target/console"
 
 give_up() { # WHY
@@ -50,19 +50,19 @@ if ! cmp -s "$checks/package.json" "$tools/installed.json"; then
   cp "$checks/package.json" "$tools/installed.json"
 fi
 # Node.js looks for packages next to the script that imports them.
-ln -sfn ../target/console/node_modules "$checks/node_modules"
+ln -sfn ../../target/console/node_modules "$checks/node_modules"
 
 lint() (
   cd "$root"
   node "$checks/api-types.js" > "$tools/api.d.ts"
   "$tools/node_modules/.bin/tsc" --project "$checks" || exit 1
-  "$tools/node_modules/.bin/eslint" --max-warnings 0 --config "$checks/eslint.config.js" node/src/main/resources bench/console || exit 1
+  "$tools/node_modules/.bin/eslint" --max-warnings 0 --config "$checks/eslint.config.js" node/src/main/resources bench/clients/console || exit 1
   echo "console.sh: the linters found nothing"
 )
 
 lint_example() (
   cd "$root"
-  "$tools/node_modules/.bin/tsc" --project bench/other-languages || exit 1
+  "$tools/node_modules/.bin/tsc" --project bench/clients/other-languages || exit 1
   "$tools/node_modules/.bin/eslint" --max-warnings 0 --config "$checks/eslint.config.js" client/examples/javascript
 )
 

@@ -14,8 +14,8 @@
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 me="soak.sh"
-# shellcheck source=bench/redis-clients/cluster.sh
-. "$root/bench/redis-clients/cluster.sh"
+# shellcheck source=bench/clients/redis/cluster.sh
+. "$root/bench/clients/redis/cluster.sh"
 # shellcheck source=bench/soak/activities.sh
 . "$root/bench/soak/activities.sh"
 

@@ -8,7 +8,7 @@
 # docs/getting-started.md, the life cycle of the packages, and the disasters of deploy/gcp/test/disasters.sh. Those need
 # sshd, and what deploy/debian/test/check.sh --help lists. Before it builds that clone, it checks the image and the
 # Compose files there, which needs docker. It also runs the tests tagged long or measuring, which need HAProxy, and
-# all of bench/etcd-clients.sh, whose --help lists what Patroni, Kubernetes and the client libraries need.
+# all of bench/clients/etcd.sh, whose --help lists what Patroni, Kubernetes and the client libraries need.
 set -euo pipefail
 only_containers=no
 case "${1:-}" in
@@ -62,8 +62,8 @@ done
 "$work/first/.ci/check-skips" "$work/first/.ci/allowed-skips.txt" "$work"/first/{node,bench,client/end-to-end,deploy}/target/surefire-reports
 as_root=(env)
 [ "$EUID" -eq 0 ] || as_root=(sudo env "PATH=$PATH" "JAVA_HOME=${JAVA_HOME:-}")
-"${as_root[@]}" "$work/first/bench/etcd-clients.sh" --release --jar "$work/first/node/target/node.jar"
-"${as_root[@]}" "$work/first/bench/etcd-clients.sh" --profile lan routing patroni --jar "$work/first/node/target/node.jar"
+"${as_root[@]}" "$work/first/bench/clients/etcd.sh" --release --jar "$work/first/node/target/node.jar"
+"${as_root[@]}" "$work/first/bench/clients/etcd.sh" --profile lan routing patroni --jar "$work/first/node/target/node.jar"
 
 jdk="${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"
 printf 'exec %q "$@"\n' "$jdk/bin/java" > "$work/java"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs real etcd clients against three nodes through faults, and prints a result line for each.
 #
-#   bench/etcd-clients.sh [CHECK...]           by default, the checks from go to locks, and the linters
+#   bench/clients/etcd.sh [CHECK...]           by default, the checks from go to locks, and the linters
 #                         [--short]            only python
 #                         [--release]          all checks, and the linters
 #                         [--profile lan|geo]  the timing profile. The default, geo, has the slower failover
@@ -26,13 +26,13 @@
 # three Debian's patroni, python3-etcd and postgresql. micromamba downloads kube-apiserver, SeaweedFS and Vault.
 # Exit code 0: all checks passed; 1: one failed, and the logs are kept; 2: they could not run.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
-me="etcd-clients.sh"
-programs="$root/bench/etcd-clients"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+me="etcd.sh"
+programs="$root/bench/clients/etcd"
 examples="$root/client/examples"
 built="$root/bench/target/etcd-clients"
-# shellcheck source=bench/redis-clients/cluster.sh
-. "$root/bench/redis-clients/cluster.sh"
+# shellcheck source=bench/clients/redis/cluster.sh
+. "$root/bench/clients/redis/cluster.sh"
 # shellcheck source=bench/etcd.sh
 . "$root/bench/etcd.sh"
 
@@ -97,7 +97,7 @@ provide_package() { # NAME VERSION: one of conda-forge
   micromamba create -q -y -p "$folder" -c conda-forge "$1=$2"
 }
 
-# bench/other-languages.sh lints the Python example.
+# bench/clients/other-languages.sh lints the Python example.
 lint() {
   require flake8 mypy
   flake8 --max-line-length 120 "$programs"

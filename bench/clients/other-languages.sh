@@ -2,17 +2,17 @@
 # Lints the Python, Go and JavaScript programs of client/examples. Then runs those that use HTTP against a
 # secured cluster on loopback, through lost and delayed requests, a token rotation and a kill -9 of the leader.
 #
-#   bench/other-languages.sh [--jar FILE]   the node; by default node/target/node.jar, built if its sources are newer
+#   bench/clients/other-languages.sh [--jar FILE]   the node; by default node/target/node.jar, built if outdated
 #
 # It needs client/target/kv.jar, and go, python3, mypy, flake8, node, npm and curl.
 # Exit code 0: all checks passed; 1: one failed; 2: they could not run.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 me="other-languages.sh"
 examples="$root/client/examples"
-checks="$root/bench/other-languages"
-# shellcheck source=bench/redis-clients/cluster.sh
-. "$root/bench/redis-clients/cluster.sh"
+checks="$root/bench/clients/other-languages"
+# shellcheck source=bench/clients/redis/cluster.sh
+. "$root/bench/clients/redis/cluster.sh"
 
 jar=""
 while [ $# -gt 0 ]; do

@@ -2,7 +2,7 @@
 # Starts a three-node cluster, and runs the documented jobs of lock, rate-limit, cache and messaging libraries against
 # it, through a kill -9 of the leader.
 #
-#   bench/redis-libraries.sh [--jar FILE] [LIBRARY...]
+#   bench/clients/redis-libraries.sh [--jar FILE] [LIBRARY...]
 #
 # The libraries are redlock, rate-limiter-flexible, socket.io, spring-lock, bucket4j, django-redis, laravel, celery and
 # traefik; all by default. Each job connects to the two followers, works until the leader is killed, works on, and
@@ -13,11 +13,11 @@
 # python3-django-redis, python3-celery, php-cli, php-redis and php-laravel-framework.
 # Exit code 0: all jobs passed; 1: one failed, and the logs stay; 2: it could not run.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 me="redis-libraries.sh"
-# shellcheck source=bench/redis-clients/cluster.sh
-. "$root/bench/redis-clients/cluster.sh"
-programs="$root/bench/redis-libraries"
+# shellcheck source=bench/clients/redis/cluster.sh
+. "$root/bench/clients/redis/cluster.sh"
+programs="$root/bench/clients/redis-libraries"
 built="$root/bench/target/redis-libraries"
 
 jar=""

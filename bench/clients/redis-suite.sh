@@ -3,21 +3,21 @@
 # through a follower. Prints the number of passed tests, each failure with its reason, and the number of tests skipped
 # for each unsupported command.
 #
-#   bench/redis-suite.sh [--verbose]      names each test, also those that passed or were left out
-#                        [--units A,B]    any of type/incr, expire, multi, scan, type/string, keyspace, pubsub and
-#                                         scripting (default: all)
-#                        [--source DIR]   Redis' unpacked source, of version 7.0; by default it is fetched from Debian
-#                        [--jar FILE]     the node; by default node/target/node.jar, built if its sources are newer
+#   bench/clients/redis-suite.sh [--verbose]      names each test, also those that passed or were left out
+#                                [--units A,B]    any of type/incr, expire, multi, scan, type/string, keyspace,
+#                                                 pubsub and scripting (default: all)
+#                                [--source DIR]   Redis' unpacked source, of version 7.0 (default: Debian's)
+#                                [--jar FILE]     the node; by default node/target/node.jar, built if outdated
 #
 # The script downloads the source package from this machine's Debian mirror, without root and without changing apt's
-# settings or lists. It needs tclsh. bench/redis-clients/suite.tcl lists the unsupported commands, and the known
+# settings or lists. It needs tclsh. bench/clients/redis/suite.tcl lists the unsupported commands, and the known
 # differences with their reasons. Some tests of expiry allow only 100 ms, and may fail on a machine that is overloaded.
 # Exit code 0: only known differences; 1: another test failed, and the data is kept; 2: the script could not run.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 me="redis-suite.sh"
-# shellcheck source=bench/redis-clients/cluster.sh
-. "$root/bench/redis-clients/cluster.sh"
+# shellcheck source=bench/clients/redis/cluster.sh
+. "$root/bench/clients/redis/cluster.sh"
 
 jar=""
 redis_source=""
@@ -61,7 +61,7 @@ if [ -z "$redis_source" ]; then fetch_source; fi
 # The timeouts are long, so that a busy machine causes no election and no error. One test stores 4 MB.
 start_cluster geo 10000 "limits: {valueBytesMax: 8 MiB}"
 echo "tests of Redis $(sed -n 's/.*REDIS_VERSION "\(.*\)"/\1/p' "$redis_source/src/version.h")"
-timeout 1800 tclsh "$root/bench/redis-clients/suite.tcl" "$redis_source" "${plain_ports[follower]}" "$verbose" "${files[@]/#/unit/}" &
+timeout 1800 tclsh "$root/bench/clients/redis/suite.tcl" "$redis_source" "${plain_ports[follower]}" "$verbose" "${files[@]/#/unit/}" &
 code=0
 wait $! || code=$?
 case "$code" in

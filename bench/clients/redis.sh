@@ -2,7 +2,7 @@
 # Starts a three-node cluster, runs real Redis clients against it, and kills the leader (kill -9) while they write.
 # Prints one result line for each client.
 #
-#   bench/redis-clients.sh [--clients A,B,...]   any of redis-cli, redis-benchmark, jedis, jedis-old, lettuce,
+#   bench/clients/redis.sh [--clients A,B,...]   any of redis-cli, redis-benchmark, jedis, jedis-old, lettuce,
 #                                                lettuce-old, spring, node-redis, ioredis and redis-py (default: all)
 #                          [--short]             redis-cli, redis-benchmark, jedis and lettuce
 #                          [--profile lan|geo]   the timing profile. With the default, geo, a busy machine causes no
@@ -16,17 +16,17 @@
 # resend the commands that were in flight when a connection broke, so one INCR may count twice, which the result line
 # reports.
 #
-# Maven and npm download the library versions of bench/redis-clients/pom.xml and package.json into bench/target.
+# Maven and npm download the library versions of bench/clients/redis/pom.xml and package.json into bench/target.
 # redis-cli, redis-benchmark and redis-py must be installed (Debian: redis-tools, python3-redis). A missing client is
 # reported and skipped, unless you have asked for it.
 # Exit code 0: all clients passed; 1: a client failed, and the logs are kept; 2: the script could not run.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
-me="redis-clients.sh"
-programs="$root/bench/redis-clients"
-# shellcheck source=bench/redis-clients/cluster.sh
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+me="redis.sh"
+programs="$root/bench/clients/redis"
+# shellcheck source=bench/clients/redis/cluster.sh
 . "$programs/cluster.sh"
-# shellcheck source=bench/redis-clients/libraries.sh
+# shellcheck source=bench/clients/redis/libraries.sh
 . "$programs/libraries.sh"
 
 all="redis-cli,redis-benchmark,jedis,jedis-old,lettuce,lettuce-old,spring,node-redis,ioredis,redis-py"

@@ -2,19 +2,19 @@
 # Runs the examples under "Connect to a secured cluster" in docs/redis.md and docs/http.md, and the Prometheus job of
 # docs/monitoring.md, against a secured node on loopback. Checks their effects, and prints a line for each client.
 #
-#   bench/secured-clients.sh [--jar FILE]   the node; by default node/target/node.jar, built if its sources are newer
+#   bench/clients/secured.sh [--jar FILE]   the node; by default node/target/node.jar, built if its sources are newer
 #
 # The examples are taken from the pages. Only host names, ports and Prometheus' scrape interval are replaced, and the
-# Java examples get imports and a main method. The libraries are those of bench/redis-clients.sh. It needs
+# Java examples get imports and a main method. The libraries are those of bench/clients/redis.sh. It needs
 # client/target/kv.jar, and redis-cli, curl, prometheus, node, npm and mvn.
 # Exit code 0: all examples work; 1: an example failed, and the logs stay; 2: it could not run.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
-me="secured-clients.sh"
-programs="$root/bench/redis-clients"
-# shellcheck source=bench/redis-clients/cluster.sh
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+me="secured.sh"
+programs="$root/bench/clients/redis"
+# shellcheck source=bench/clients/redis/cluster.sh
 . "$programs/cluster.sh"
-# shellcheck source=bench/redis-clients/libraries.sh
+# shellcheck source=bench/clients/redis/libraries.sh
 . "$programs/libraries.sh"
 
 jar=""

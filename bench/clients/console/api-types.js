@@ -13,6 +13,6 @@ function typeOf(schema) {
   return `{ ${Object.entries(schema.properties ?? {}).map(field).join(" ")} }`;
 }
 
-const api = JSON.parse(readFileSync(new URL("../../node/src/main/resources/io/tenure/api/http/openapi.json", import.meta.url), "utf8"));
+const api = JSON.parse(readFileSync(new URL("../../../node/src/main/resources/io/tenure/api/http/openapi.json", import.meta.url), "utf8"));
 const types = Object.entries(api.components.schemas).map(([name, schema]) => `  type ${name} = ${typeOf(schema)};`);
 console.log(`declare namespace Api {\n${types.join("\n")}\n}`);

@@ -1,7 +1,7 @@
 // Tests how the console interprets the response to a write. It needs no browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isOutcomeUnknown, post } from "../../node/src/main/resources/io/tenure/api/http/console/api.js";
+import { isOutcomeUnknown, post } from "../../../node/src/main/resources/io/tenure/api/http/console/api.js";
 
 globalThis.sessionStorage = { getItem: () => null };
 

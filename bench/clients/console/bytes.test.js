@@ -1,11 +1,11 @@
 // The conversions behind the editor, without a browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { duration, exactTime } from "../../node/src/main/resources/io/tenure/api/http/console/format.js";
-import { fromEscaped, fromText, toEscaped, toName } from "../../node/src/main/resources/io/tenure/api/http/console/keys/bytes.js";
-import { indentJson } from "../../node/src/main/resources/io/tenure/api/http/console/keys/json.js";
-import { NOTATIONS, draftOf } from "../../node/src/main/resources/io/tenure/api/http/console/keys/notations.js";
-import { formatTtl, parseTtl } from "../../node/src/main/resources/io/tenure/api/http/console/keys/ttl.js";
+import { duration, exactTime } from "../../../node/src/main/resources/io/tenure/api/http/console/format.js";
+import { fromEscaped, fromText, toEscaped, toName } from "../../../node/src/main/resources/io/tenure/api/http/console/keys/bytes.js";
+import { indentJson } from "../../../node/src/main/resources/io/tenure/api/http/console/keys/json.js";
+import { NOTATIONS, draftOf } from "../../../node/src/main/resources/io/tenure/api/http/console/keys/notations.js";
+import { formatTtl, parseTtl } from "../../../node/src/main/resources/io/tenure/api/http/console/keys/ttl.js";
 
 const PIECES = ["a", " ", "\\", "x", "5c", "\\x41", "\r", "\n", "\t", "\0", "\xff", "\xc3", "\xa9", "\xed\xa0\x80", "\xc0\x80", ...["\ufeff", "\u202e", "\u0301", "😀"].map(fromText)];
 

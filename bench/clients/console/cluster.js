@@ -17,7 +17,7 @@ export const REGIONS = ["us-east", "us-west", "eu-west"];
 
 const JAVA = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin/java") : "java";
 const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g"];
-const inRepository = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const inRepository = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const jarArguments = (path) => [...QUICK_JVM, "-jar", inRepository(path)];
 
 /**

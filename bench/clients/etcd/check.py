@@ -1,4 +1,4 @@
-"""Runs the check that its argument names. bench/etcd-clients.sh gives it a directory and namespaces of its own."""
+"""Runs the check that its argument names. bench/clients/etcd.sh gives it a directory and namespaces of its own."""
 import signal
 import sys
 from collections.abc import Callable

@@ -1,6 +1,6 @@
 """Three nodes on hosts of their own, which are network namespaces, and the faults that can strike them.
 
-The current namespace routes between the hosts, and has the clients. bench/etcd-clients.sh creates it.
+The current namespace routes between the hosts, and has the clients. bench/clients/etcd.sh creates it.
 """
 import json
 import os
@@ -17,7 +17,7 @@ T = TypeVar("T")
 NODES = range(3)
 HOSTS = [f"10.0.{node}.2" for node in NODES]
 SERVER, KV = (shlex.split(os.environ[name]) for name in ("CHECK_SERVER", "CHECK_KV"))
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 
 # Undoes everything that the check has started, in reverse order.
 cleanup = ExitStack()
@@ -38,7 +38,7 @@ def wait_until(what: str, probe: Callable[[], T | None], seconds: float = 90) ->
 
 
 def installed(package: str, program: str) -> list[str]:
-    """Returns the program of each version that bench/etcd-clients.sh has taken from conda-forge, oldest first."""
+    """Returns the program of each version that bench/clients/etcd.sh has taken from conda-forge, oldest first."""
     return [f"{folder}/bin/{program}" for folder in os.environ["CHECK_PACKAGES"].splitlines()
             if Path(folder).name.startswith(package)]
 

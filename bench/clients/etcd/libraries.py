@@ -110,7 +110,7 @@ def check(libraries: list[str], is_secured: bool = False) -> None:
     if cluster.leader() != leader:  # A busy machine has caused an election.
         run(*KV, "transfer", str(leader))
     # python-etcd3's Lock is bound to one node, and has no fencing token, so the example does not use it.
-    command = [PYTHON, f"{ROOT}/bench/etcd-clients/python_lock.py", HOSTS[survivor]]
+    command = [PYTHON, f"{ROOT}/bench/clients/etcd/python_lock.py", HOSTS[survivor]]
     python_locks = [Program("python-lock", command)] if libraries == ["python"] else []
     for lock in python_locks:
         lock.await_output("that it has the lock", bool)

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Gives bench/etcd-clients.sh the class path of jetcd. It is not a module of the build. -->
+<!-- Gives bench/clients/etcd.sh the class path of jetcd. It is not a module of the build. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.tenure</groupId>

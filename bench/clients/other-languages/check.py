@@ -1,4 +1,4 @@
-"""Tests the example programs. bench/other-languages.sh runs it in the directory of the cluster's certificates.
+"""Tests the example programs. bench/clients/other-languages.sh runs it in the directory of the cluster's certificates.
 
 The arguments are the examples' directory, the leader's process ID and the command for kv. The leader is the first
 address in TENURE_HTTP, so every program is connected to the node that crashes.

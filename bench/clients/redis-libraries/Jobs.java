@@ -15,8 +15,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import org.springframework.integration.redis.util.RedisLockRegistry;
 
 /**
- * The jobs of Spring's RedisLockRegistry and of Bucket4j. bench/redis-libraries.sh passes the library, a directory and
- * two ports.
+ * The jobs of Spring's RedisLockRegistry and of Bucket4j. bench/clients/redis-libraries.sh passes the library, a
+ * directory and two ports.
  */
 public final class Jobs {
     private static final AtomicInteger acknowledged = new AtomicInteger();

@@ -1,5 +1,5 @@
-// The jobs of redlock and rate-limiter-flexible. bench/redis-libraries.sh passes the library, a directory and two
-// ports.
+// The jobs of redlock and rate-limiter-flexible. bench/clients/redis-libraries.sh passes the library, a directory and
+// two ports.
 const assert = require('node:assert');
 const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');

@@ -1,4 +1,6 @@
-"""The jobs of django-redis, Celery and Traefik. bench/redis-libraries.sh passes the library, a directory and two ports.
+"""The jobs of django-redis, Celery and Traefik.
+
+bench/clients/redis-libraries.sh passes the library, a directory and two ports.
 """
 import http.client
 import pathlib

@@ -1,5 +1,6 @@
 <?php
-// The job of Laravel's cache, lock and rate limiter. bench/redis-libraries.sh passes the library, a directory and two ports.
+// The job of Laravel's cache, lock and rate limiter. bench/clients/redis-libraries.sh passes the library, a directory
+// and two ports.
 require 'Illuminate/Cache/autoload.php';
 require 'Illuminate/Redis/autoload.php';
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Gives bench/redis-libraries.sh the class path of its Java jobs. It is not a module of the build. -->
+<!-- Gives bench/clients/redis-libraries.sh the class path of its Java jobs. It is not a module of the build. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.tenure</groupId>

@@ -1,5 +1,5 @@
-// The job of Socket.IO's Redis adapter. bench/redis-libraries.sh passes the library, a directory and three ports, the
-// leader's last.
+// The job of Socket.IO's Redis adapter. bench/clients/redis-libraries.sh passes the library, a directory and three
+// ports, the leader's last.
 const assert = require('node:assert');
 const { once } = require('node:events');
 const fs = require('node:fs');

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The work of each Java client before, during and after the failover. bench/redis-clients.sh documents the steps and
+ * The work of each Java client before, during and after the failover. bench/clients/redis.sh documents the steps and
  * arguments.
  */
 final class Job {

@@ -1,4 +1,4 @@
-// Runs node-redis or ioredis with default settings, as a plain and a cluster client at once. bench/redis-clients.sh
+// Runs node-redis or ioredis with default settings, as a plain and a cluster client at once. bench/clients/redis.sh
 // describes the steps and the arguments.
 'use strict';
 const { deepStrictEqual: same, ok, rejects } = require('node:assert');

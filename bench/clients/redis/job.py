@@ -1,6 +1,6 @@
 """Runs redis-py with default settings, as a plain and a cluster client at once.
 
-Each client holds a Lock through the failover. bench/redis-clients.sh describes the steps and the arguments.
+Each client holds a Lock through the failover. bench/clients/redis.sh describes the steps and the arguments.
 """
 import itertools
 import pathlib

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Gives bench/redis-clients.sh the class paths of the Java clients, one per profile. It is not a module of the build.
+  Gives bench/clients/redis.sh the class paths of the Java clients, one per profile. It is not a module of the build.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

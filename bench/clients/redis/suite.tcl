@@ -1,4 +1,5 @@
-# Runs files of Redis' test suite, with Redis' harness, against a server that runs already. Started by bench/redis-suite.sh.
+# Runs files of Redis' test suite, with Redis' harness, against a server that runs already. Started by
+# bench/clients/redis-suite.sh.
 #
 #   tclsh suite.tcl SOURCE PORT VERBOSE UNIT...
 #

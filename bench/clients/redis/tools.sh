@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs redis-cli, with and without -c, or redis-benchmark. The latter runs only as a plain client, because it refuses a
-# cluster with one master. bench/redis-clients.sh describes the steps and the arguments.
+# cluster with one master. bench/clients/redis.sh describes the steps and the arguments.
 set -uo pipefail
 folder="$1"
 tool="$2"
