@@ -51,7 +51,7 @@
 #                                       inventory, or else the one that the cluster chooses)
 #     [--out DIR]                       the directory for the results (default: bench/target/geo-NAME-DATE)
 #
-# Writes geo.md, geo.html, geo.json, geo.png, faults.png and geo.hlog (histograms).
+# Writes geo.md, geo.json, geo.png, faults.png and geo.hlog (histograms).
 # Exit code 0: the measurement is complete; 1: it failed.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"

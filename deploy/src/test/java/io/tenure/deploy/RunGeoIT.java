@@ -228,7 +228,6 @@ final class RunGeoIT {
     private JsonNode results() throws Exception {
         Path out = scratch.resolve("out");
         assertThat(out.resolve("geo.md")).isNotEmptyFile();
-        assertThat(out.resolve("geo.html")).content().contains("</table>");
         assertThat(out.resolve("geo.png")).isNotEmptyFile();
         assertThat(out.resolve("geo.hlog")).content().contains("Tag=Tenure/SET/");
         return new ObjectMapper().readTree(Files.readString(out.resolve("geo.json")));

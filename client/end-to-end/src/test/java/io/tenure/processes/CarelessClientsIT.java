@@ -13,7 +13,6 @@ import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.JvmOptions;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.NamedNumbers;
 import java.nio.file.Files;
@@ -67,8 +66,7 @@ final class CarelessClientsIT {
         AllPorts ports = AllPorts.withEtcd(3);
         ClusterPlan plan = new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), directory, TIMERS, options);
         try (ProcessCluster cluster = new ProcessCluster(plan, ports)) {
-            cluster.startAll();
-            int leader = cluster.awaitLeader(Await.TIMEOUT).id();
+            int leader = cluster.startAndAwaitLeader().id();
             for (int id : cluster.ids()) {
                 ports.awaitEtcd(id);
             }
@@ -93,8 +91,7 @@ final class CarelessClientsIT {
     }
 
     private static void fill(ProcessCluster cluster, int leader) {
-        try (TenureClient client =
-                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
+        try (TenureClient client = cluster.connect()) {
             CarelessClients.createKeys(client);
             String value = "v".repeat(100_000);
             for (int round = 0; !isFilled(cluster, leader); round++) {

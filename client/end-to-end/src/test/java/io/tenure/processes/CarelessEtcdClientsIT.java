@@ -94,8 +94,7 @@ final class CarelessEtcdClientsIT {
         AllPorts ports = AllPorts.withEtcd(3);
         cluster = new ProcessCluster(
                 ClassArchive.plan(3, directory, TIMERS).withJvmOption("-XX:+ExitOnOutOfMemoryError"), ports);
-        cluster.startAll();
-        leader = cluster.awaitLeader(Await.TIMEOUT);
+        leader = cluster.startAndAwaitLeader();
         port = ports.etcd(leader.id());
         ports.awaitEtcd(leader.id());
         bystanders = new Bystanders("127.0.0.1:" + port, cluster.addresses());

@@ -2,10 +2,8 @@ package io.tenure.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import java.io.File;
 import java.io.IOException;
@@ -34,11 +32,9 @@ final class ColdNodeIT {
                 .withJvmOption("-Xlog:class+load:file=" + logs.resolve("%p.txt") + ":none");
         Set<String> atStart;
         try (ProcessCluster cluster = new ProcessCluster(plan)) {
-            cluster.startAll();
-            cluster.awaitLeader(Await.TIMEOUT);
+            cluster.startAndAwaitLeader();
             atStart = Set.copyOf(classesIn(logs));
-            try (TenureClient client =
-                    TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
+            try (TenureClient client = cluster.connect()) {
                 client.set("key", "1");
                 client.add("key", 1);
                 assertThat(client.get("key")).contains("2");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
@@ -33,8 +32,7 @@ final class FollowedDirectoryIT {
                 3, ClusterPlan.nodeJarOfThisBuild(), Files.createDirectory(directory.resolve("data")), "lan");
         try (ProcessCluster cluster = new ProcessCluster(plan)) {
             cluster.startAll();
-            try (TenureClient client =
-                    TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
+            try (TenureClient client = cluster.connect()) {
                 for (int round = 0; round < 3; round++) {
                     Process exporter = startExporter(client);
                     try {

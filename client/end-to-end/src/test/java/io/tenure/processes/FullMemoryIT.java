@@ -2,7 +2,6 @@ package io.tenure.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.ProcessCluster;
@@ -32,8 +31,7 @@ final class FullMemoryIT {
         ClusterPlan plan = new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: geo"), HEAP)
                 .withJvmOption(ClassArchive.NODE.option());
         try (ProcessCluster cluster = new ProcessCluster(plan)) {
-            cluster.startAll();
-            cluster.awaitLeader(Await.TIMEOUT);
+            cluster.startAndAwaitLeader();
             ClientOptions options = ClientOptions.of(cluster.addresses()).withTimeout(Duration.ofSeconds(10));
             try (TenureClient client = TenureClient.connect(options)) {
                 int taken = fill(client);
@@ -47,8 +45,7 @@ final class FullMemoryIT {
                         .as("the exit code of a clean shutdown")
                         .isIn(0, 143);
             }
-            cluster.startAll();
-            cluster.awaitLeader(Await.TIMEOUT);
+            cluster.startAndAwaitLeader();
             try (TenureClient client = TenureClient.connect(options)) {
                 assertThat(client.get("v0")).hasValue(VALUE);
             }

@@ -82,8 +82,7 @@ final class NginxRolloutIT {
         ports = FreePorts.find(3);
         try (ProcessCluster cluster = new ProcessCluster(
                         ClassArchive.plan(3, Files.createDirectory(directory.resolve("data")), "lan"));
-                TenureClient client = TenureClient.connect(
-                        ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
+                TenureClient client = cluster.connect()) {
             cluster.startAll();
             addresses = cluster.addresses();
             write("config/nginx.conf", CONFIGURATION);

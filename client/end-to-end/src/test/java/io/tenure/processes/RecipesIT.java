@@ -7,7 +7,6 @@ import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.Election;
 import io.tenure.client.recipes.FencedLock;
@@ -34,8 +33,7 @@ final class RecipesIT {
     void locksSurviveAFailoverAndAPausedOwnerIsFenced() throws Exception {
         ClusterPlan plan = ClassArchive.plan(3, folder, List.of("profile: lan"));
         try (ProcessCluster cluster = new ProcessCluster(plan);
-                TenureClient client = TenureClient.connect(
-                        ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT));
+                TenureClient client = cluster.connect();
                 KeepAlive keepAlive = new KeepAlive(client, RecipesProcess.TIME_TO_LIVE)) {
             cluster.startAll();
             client.set("app/old", "1");

@@ -34,8 +34,7 @@ final class RejoinIT {
     @BeforeEach
     void start() throws Exception {
         cluster = new ProcessCluster(ClassArchive.plan(3, folder, "lan"));
-        cluster.startAll();
-        leader = cluster.awaitLeader(Await.TIMEOUT).id();
+        leader = cluster.startAndAwaitLeader().id();
         node = (leader + 1) % 3;
         client = TenureClient.connect(cluster.addresses());
         client.set("a", "1");

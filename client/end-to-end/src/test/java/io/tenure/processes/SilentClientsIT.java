@@ -9,7 +9,6 @@ import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClassArchive;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.fuzz.FramedBytes;
 import io.tenure.protocol.ProtocolVersion;
@@ -63,10 +62,8 @@ final class SilentClientsIT {
         new Random(1).nextBytes(value);
         byte[] key = {'k'};
         try (ProcessCluster cluster = new ProcessCluster(plan, ports)) {
-            cluster.startAll();
-            int leader = cluster.awaitLeader(Await.TIMEOUT).id();
-            try (TenureClient client =
-                    TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
+            int leader = cluster.startAndAwaitLeader().id();
+            try (TenureClient client = cluster.connect()) {
                 client.setBytes(key, value);
                 for (int id : List.of(leader, (leader + 1) % plan.nodes())) {
                     connect(cluster.clientPort(id), nativeRequests());

@@ -61,9 +61,9 @@ public final class OperationRecorder {
     public void awaitMore(long each, Duration timeout, Supplier<String> description) throws InterruptedException {
         long writesTarget = writes.successes() + each;
         long readsTarget = reads.successes() + each;
-        Await.await(
+        Await.until(
                 timeout,
-                () -> (writes.successes() >= writesTarget && reads.successes() >= readsTarget) ? Boolean.TRUE : null,
+                () -> writes.successes() >= writesTarget && reads.successes() >= readsTarget,
                 () -> each + " writes and reads of clients. " + description.get());
     }
 

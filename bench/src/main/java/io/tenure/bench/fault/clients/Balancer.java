@@ -3,6 +3,7 @@ package io.tenure.bench.fault.clients;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.bench.harness.process.ProcessCluster;
+import io.tenure.bench.harness.process.ProcessGroup;
 import io.tenure.transport.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -23,8 +24,8 @@ final class Balancer implements AutoCloseable {
 
     private final int port;
     private final int statisticsPort;
-    private final NodeProcess process;
-    private final Thread hook;
+    private final Path file;
+    private final ProcessGroup processes = new ProcessGroup();
 
     /** Writes the configuration into the folder, but does not start the process. */
     Balancer(ProcessCluster cluster, Path folder, long connectionsMax) throws IOException {
@@ -34,10 +35,7 @@ final class Balancer implements AutoCloseable {
         String servers = cluster.ids().stream()
                 .map(id -> "  server node" + id + " " + cluster.address(id))
                 .collect(Collectors.joining("\n"));
-        Path file = Files.writeString(folder.resolve("haproxy.cfg"), configuration(connectionsMax, servers));
-        process = new NodeProcess(
-                List.of(program().toString(), "-db", "-f", file.toString()), folder.resolve("haproxy.out"));
-        hook = new Thread(process::destroy, "kill-balancer");
+        file = Files.writeString(folder.resolve("haproxy.cfg"), configuration(connectionsMax, servers));
     }
 
     /** The health checks only connect, so they cause no TLS handshakes, and they do not notice a paused node. */
@@ -66,7 +64,7 @@ final class Balancer implements AutoCloseable {
         String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
         return Stream.concat(Stream.of(path.split(File.pathSeparator, -1)), Stream.of("/usr/sbin"))
                 .map(directory -> Path.of(directory, "haproxy").toAbsolutePath())
-                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .filter(found -> Files.isRegularFile(found) && Files.isExecutable(found))
                 .findFirst()
                 .orElseThrow(() -> new IOException("--balancer needs haproxy, which is neither in the PATH nor in"
                         + " /usr/sbin; on Debian, install it with: apt-get install haproxy"));
@@ -74,8 +72,9 @@ final class Balancer implements AutoCloseable {
 
     /** Starts the process, and waits until it listens. */
     void start() throws IOException, InterruptedException {
-        Runtime.getRuntime().addShutdownHook(hook);
-        process.start();
+        processes.start(
+                List.of(program().toString(), "-db", "-f", file.toString()), file.resolveSibling("haproxy.out"));
+        NodeProcess process = processes.get(0);
         Await.until(() -> !process.isRunning() || responds(), () -> "the start of haproxy: " + process.lastWords());
         if (!process.isRunning()) {
             throw new IOException("haproxy did not start: " + process.lastWords());
@@ -122,11 +121,6 @@ final class Balancer implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            process.kill();
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        processes.close();
     }
 }

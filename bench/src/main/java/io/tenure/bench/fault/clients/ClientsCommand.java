@@ -9,7 +9,6 @@ import io.tenure.bench.harness.process.ClusterOptions;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.JvmOptions;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -158,8 +157,7 @@ public final class ClientsCommand implements Callable<Integer> {
     private List<String> runFleet(ProcessCluster cluster, ClusterCertificates certificates, Optional<Balancer> balancer)
             throws IOException, InterruptedException {
         // The operator always gets the addresses at which the nodes listen.
-        ClientOptions patient = ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
-        try (TenureClient root = TenureClient.connect(patient, certificates.root());
+        try (TenureClient root = cluster.connect();
                 Fleet fleet = new Fleet(
                         balancer.map(Balancer::address).orElseGet(cluster::addresses),
                         certificates.addUser(root, Fleet.PREFIX, Fleet.DATA_PREFIX),
@@ -175,9 +173,7 @@ public final class ClientsCommand implements Callable<Integer> {
             throw options.usageError(
                     "--clients, --at-once and --settle must be at least 1, and --watchers must not be negative");
         }
-        if (options.nodes() < 3) {
-            throw options.usageError("--nodes must be at least 3, so that a majority survives the leader");
-        }
+        options.checkThatOneNodeCanFail();
         if (locks < 0
                 || lockTtlSeconds < 1
                 || lockTtlSeconds > Duration.ofDays(1).toSeconds()) {

@@ -2,10 +2,10 @@ package io.tenure.bench.fault.clients;
 
 import com.sun.jna.Function;
 import com.sun.jna.Platform;
+import io.tenure.bench.harness.process.Programs;
 import io.tenure.client.driver.ClientThread;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,14 +55,11 @@ final class FleetJvm {
 
     /** Returns the exit code. The options of this JVM win over the usual ones, and {@code moreOptions} over both. */
     static int run(List<String> moreOptions, List<String> arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(OPTIONS);
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(moreOptions);
-        command.addAll(
-                List.of("-D" + ClientThread.SHARE_PROPERTY + "=true", "-jar", System.getProperty("java.class.path")));
-        command.addAll(arguments);
+        List<String> options = new ArrayList<>(OPTIONS);
+        options.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        options.addAll(moreOptions);
+        options.add("-D" + ClientThread.SHARE_PROPERTY + "=true");
+        List<String> command = Programs.java(options, Programs.ownJar(), arguments.toArray(String[]::new));
         Process process = new ProcessBuilder(command).inheritIO().start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "stop-clients"));
         return process.waitFor();

@@ -16,46 +16,23 @@ import java.util.List;
 /** The node processes of a failover run, with their log archive and optional relays. */
 public final class FailoverCluster implements AutoCloseable {
 
-    private final RelayNet net;
+    private final RelayNet net = new RelayNet(1);
     private final ProcessCluster cluster;
     private final LogArchive archive;
 
-    private FailoverCluster(RelayNet net, ProcessCluster cluster) {
-        this.net = net;
-        this.cluster = cluster;
-        this.archive = new LogArchive(cluster);
-    }
-
     /**
-     * Starts all nodes.
+     * Writes the settings files, but starts no node.
      *
-     * @param relayed whether the nodes connect through relays, which {@link #isolate} needs
+     * @param isRelayed whether the nodes connect through relays, which {@link #isolate} needs
      */
-    public static FailoverCluster start(ClusterPlan plan, boolean relayed) throws IOException {
-        RelayNet net = relayed ? new RelayNet(1) : null;
-        ProcessCluster cluster = null;
-        try {
-            cluster = new ProcessCluster(plan, relayed ? relays(net) : NodeEnvironment.PLAIN);
-            cluster.startAll();
-            return new FailoverCluster(net, cluster);
-        } catch (IOException | RuntimeException e) {
-            if (cluster != null) {
-                cluster.close();
-            }
-            if (net != null) {
-                net.close();
-            }
-            throw e;
-        }
-    }
-
-    private static NodeEnvironment relays(RelayNet net) {
-        return new NodeEnvironment() {
+    public FailoverCluster(ClusterPlan plan, boolean isRelayed) throws IOException {
+        cluster = new ProcessCluster(plan, new NodeEnvironment() {
             @Override
             public int peerPort(int from, int to, int peerPort) throws IOException {
-                return net.open(place(from), place(to), peerPort);
+                return isRelayed ? net.open(place(from), place(to), peerPort) : peerPort;
             }
-        };
+        });
+        archive = new LogArchive(cluster);
     }
 
     private static String place(int id) {
@@ -73,9 +50,6 @@ public final class FailoverCluster implements AutoCloseable {
 
     /** Partitions a node from all other nodes. Clients can still reach it. */
     void isolate(int id) {
-        if (net == null) {
-            throw new IllegalStateException("nodes that reach each other directly can't be cut off");
-        }
         LinkConditions cut = LinkConditions.FREE.with(Cut.HOLD);
         for (int other : cluster.ids()) {
             if (other != id) {
@@ -94,8 +68,6 @@ public final class FailoverCluster implements AutoCloseable {
     public void close() {
         archive.close();
         cluster.close();
-        if (net != null) {
-            net.close();
-        }
+        net.close();
     }
 }

@@ -70,9 +70,6 @@ public final class FailoverCommand implements Callable<Integer> {
     @Option(names = "--keys", paramLabel = "N", description = "keys that all clients share (${DEFAULT-VALUE})")
     private int keys = 10_000;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "also write the results to this file")
-    private Path jsonFile;
-
     @Option(
             names = "--history",
             paramLabel = "FILE",
@@ -93,24 +90,16 @@ public final class FailoverCommand implements Callable<Integer> {
         FailoverReport report = new FailoverReport();
         boolean isGood = true;
         for (FailoverScenario scenario : scenarios) {
-            isGood &= run(scenario, below(clusterPlan, FailoverReport.name(scenario)), report);
+            isGood &= run(scenario, clusterPlan.below(FailoverReport.name(scenario)), report);
         }
         System.out.println();
         System.out.print(report.toTable());
-        if (jsonFile != null) {
-            Files.writeString(jsonFile, report.toJson(cluster.profile(), cluster.nodes()) + System.lineSeparator());
-        }
         if (isGood) {
             cluster.deleteIfTemporary(clusterPlan.folder());
             return 0;
         }
         System.out.println("The data stays in " + clusterPlan.folder());
         return 1;
-    }
-
-    private static ClusterPlan below(ClusterPlan plan, String name) {
-        return new ClusterPlan(
-                plan.nodes(), plan.nodeJar(), plan.folder().resolve(name), plan.settings(), plan.jvmOptions());
     }
 
     private boolean run(FailoverScenario scenario, ClusterPlan clusterPlan, FailoverReport report)
@@ -123,7 +112,8 @@ public final class FailoverCommand implements Callable<Integer> {
         System.out.println("round  before         after          done ms  writes ms  reads ms  failed");
         List<String> problems = new ArrayList<>();
         Failover.Result result;
-        try (FailoverCluster testbed = FailoverCluster.start(clusterPlan, scenario.needsCuts())) {
+        try (FailoverCluster testbed = new FailoverCluster(clusterPlan, scenario.needsCuts())) {
+            testbed.processes().startAll();
             result = new Failover(testbed, plan).run(FailoverCommand::print);
             problems.addAll(result.problems());
             problems.addAll(testbed.problems(result.history(), Await.TIMEOUT));
@@ -133,7 +123,7 @@ public final class FailoverCommand implements Callable<Integer> {
                 HistoryFile.write(result.history(), out);
             }
         }
-        report.add(plan, result.rounds(), problems);
+        report.add(scenario, result.rounds());
         print(result, problems);
         return problems.isEmpty();
     }

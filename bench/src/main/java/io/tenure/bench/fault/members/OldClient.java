@@ -2,6 +2,7 @@ package io.tenure.bench.fault.members;
 
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterPlan.CommandResult;
+import io.tenure.bench.harness.process.Programs;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -32,10 +33,7 @@ final class OldClient implements AutoCloseable {
     }
 
     private static ProcessBuilder java(Path jar, String... arguments) {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = List.of(java, "-Xmx128m", "-XX:TieredStopAtLevel=1", "-jar", jar.toString());
-        return new ProcessBuilder(
-                        Stream.concat(command.stream(), Stream.of(arguments)).toList())
+        return new ProcessBuilder(Programs.java(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"), jar, arguments))
                 .redirectErrorStream(true);
     }
 

@@ -113,8 +113,7 @@ final class Upgrades {
             for (int id : loaded.leaderLast()) {
                 cluster.stop(id);
             }
-            cluster.startAll();
-            cluster.awaitLeader(Await.TIMEOUT);
+            cluster.startAndAwaitLeader();
             takeLocks();
         } else {
             restartInTurn(wanted.hasNewLeaderFirst());

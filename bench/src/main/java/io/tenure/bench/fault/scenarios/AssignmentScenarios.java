@@ -269,10 +269,7 @@ public final class AssignmentScenarios implements AutoCloseable {
             CompletableFuture<?> read =
                     shortTimeoutClient.getAsync(written.keySet().iterator().next());
             CompletableFuture<Void> both = CompletableFuture.allOf(write, read);
-            Await.await(
-                    CALL_TIMEOUT.plus(SLACK),
-                    () -> both.isDone() ? Boolean.TRUE : null,
-                    () -> "an outcome of calls that can't succeed");
+            Await.until(CALL_TIMEOUT.plus(SLACK), () -> both.isDone(), () -> "an outcome of calls that can't succeed");
             long millis = (System.nanoTime() - started) / 1_000_000;
             List<String> evidence = new ArrayList<>();
             evidence.add("SET failed: " + failure(write));
@@ -344,9 +341,9 @@ public final class AssignmentScenarios implements AutoCloseable {
 
     private void awaitLogs(Predicate<List<String>> condition, String what) throws InterruptedException {
         for (int id : cluster.ids()) {
-            Await.await(
+            Await.until(
                     timeout,
-                    () -> condition.test(lines(id)) ? Boolean.TRUE : null,
+                    () -> condition.test(lines(id)),
                     () -> what + " in logs.txt of node " + id + ". " + cluster.describe());
         }
     }

@@ -51,9 +51,9 @@ final class DumpWatch {
      * report.
      */
     List<String> await(Duration timeout, String... statements) throws InterruptedException {
-        Await.await(
+        Await.until(
                 timeout,
-                () -> missing(statements) == null ? Boolean.TRUE : null,
+                () -> missing(statements) == null,
                 () -> "\"" + missing(statements) + "\" in dump.txt of node " + id
                         + ", whose lines about leadership are: "
                         + lines().stream().filter(LEADERSHIP_LINE.asPredicate()).toList() + cluster.describe());

@@ -214,10 +214,7 @@ public final class MixedLoad implements AutoCloseable {
     }
 
     private void await(String what, BooleanSupplier condition) throws InterruptedException {
-        Await.await(
-                timeout,
-                () -> (isViolated() || condition.getAsBoolean()) ? Boolean.TRUE : null,
-                () -> what + ". " + cluster.describe());
+        Await.until(timeout, () -> isViolated() || condition.getAsBoolean(), () -> what + ". " + cluster.describe());
     }
 
     CounterLoad counter() {

@@ -42,9 +42,7 @@ public final class TransactionsCommand implements Callable<Integer> {
         if (adds < 0 || kills < 0 || seconds < 0) {
             throw cluster.usageError("--adds, --kills and --seconds must not be negative");
         }
-        if (cluster.nodes() < 3) {
-            throw cluster.usageError("--nodes must be at least 3, so that one node can fail");
-        }
+        cluster.checkThatOneNodeCanFail();
         ClusterPlan plan = cluster.plan("transactions", TransactionsRun.SETTINGS, JVM_OPTIONS);
         List<String> violations = TransactionsRun.run(
                 plan, new TransactionsRun.Goal(adds, kills, Duration.ofSeconds(seconds)), System.out::println);

@@ -78,8 +78,7 @@ public final class TransactionsRun {
                 LogArchive archive = new LogArchive(cluster);
                 MixedLoad load = new MixedLoad(cluster, Duration.ZERO, Await.TIMEOUT);
                 TenureTarget direct = TenureTarget.connect(cluster.addresses())) {
-            cluster.startAll();
-            cluster.awaitLeader(Await.TIMEOUT);
+            cluster.startAndAwaitLeader();
             OperationRecorder operations = new OperationRecorder();
             Load plain = new Load(PLAIN, List.of(direct), new Latencies(), operations::add);
             plain.start();

@@ -43,7 +43,12 @@ public final class Await {
 
     /** Polls until the condition is true. Throws {@link IllegalStateException} after {@link #TIMEOUT}. */
     public static void until(BooleanSupplier condition, Supplier<String> description) throws InterruptedException {
-        await(TIMEOUT, () -> condition.getAsBoolean() ? Boolean.TRUE : null, description);
+        until(TIMEOUT, condition, description);
+    }
+
+    public static void until(Duration timeout, BooleanSupplier condition, Supplier<String> description)
+            throws InterruptedException {
+        await(timeout, () -> condition.getAsBoolean() ? Boolean.TRUE : null, description);
     }
 
     /** Sleeps with sub-millisecond precision. */

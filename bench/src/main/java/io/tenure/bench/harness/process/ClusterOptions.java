@@ -43,6 +43,13 @@ public final class ClusterOptions extends ProcessOptions {
         return nodes;
     }
 
+    /** Refuses a cluster that has no majority without one of its nodes. */
+    public void checkThatOneNodeCanFail() {
+        if (nodes < 3) {
+            throw usageError("--nodes must be at least 3, so that one node can fail");
+        }
+    }
+
     public long leaseMillis() {
         Long lease = LEASES.get(profile);
         if (lease == null) {

@@ -1,7 +1,6 @@
 package io.tenure.bench.harness.process;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +67,11 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         return new ClusterPlan(nodes, nodeJar, other, settings, jvmOptions);
     }
 
+    /** Returns the plan of a cluster in a subdirectory of this one's. */
+    public ClusterPlan below(String name) {
+        return withFolder(folder.resolve(name));
+    }
+
     public ClusterPlan withNodeJar(Path jar) {
         return new ClusterPlan(nodes, jar, folder, settings, jvmOptions);
     }
@@ -81,12 +85,7 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
 
     /** Returns the command line that runs {@code node.jar} with these arguments. */
     List<String> command(String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(allJvmOptions());
-        command.addAll(List.of("-jar", nodeJar.toString()));
-        command.addAll(List.of(arguments));
-        return command;
+        return Programs.java(allJvmOptions(), nodeJar, arguments);
     }
 
     /** The exit code of a command, and the lines of its standard output and standard error. */
@@ -109,12 +108,6 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
 
     /** Returns the {@code node.jar} of the checkout from which this class was loaded. */
     public static Path nodeJarOfThisBuild() {
-        Path target = Path.of(URI.create(ClusterPlan.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toString()))
-                .getParent();
-        return target.resolve("../../node/target/node.jar").normalize();
+        return Programs.ownJar().resolve("../../../node/target/node.jar").normalize();
     }
 }

@@ -1,5 +1,7 @@
 package io.tenure.bench.harness.process;
 
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
@@ -51,7 +53,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
 
     private final Set<Integer> retired = ConcurrentHashMap.newKeySet();
-    private final Thread hook = new Thread(this::destroyAll, "kill-nodes");
+    private final ShutdownHook hook;
     private volatile ClusterPlan plan;
     private volatile Credentials credentials = Credentials.NONE;
     private volatile SocketFactory sockets = SocketFactory.getDefault();
@@ -76,7 +78,7 @@ public final class ProcessCluster implements AutoCloseable {
         for (int id : ids()) {
             writeSettings(id, members(id));
         }
-        Runtime.getRuntime().addShutdownHook(hook);
+        hook = new ShutdownHook("kill-nodes", this::destroyAll);
     }
 
     /** Prepares a node. {@code ports} are the client port and the peer port. */
@@ -186,6 +188,11 @@ public final class ProcessCluster implements AutoCloseable {
         return sockets;
     }
 
+    /** Returns a new SDK client with {@link #credentials}, whose timeout only guards against a hang. */
+    public TenureClient connect() {
+        return TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Await.TIMEOUT), credentials);
+    }
+
     /** Opens a connection to the client port of one node. Any thread may call it. */
     public NodeConnection connectTo(int id, Duration timeout) throws IOException {
         return new NodeConnection(HostPort.parse(address(id)), timeout, sockets);
@@ -280,6 +287,11 @@ public final class ProcessCluster implements AutoCloseable {
         for (int id : ids()) {
             start(id);
         }
+    }
+
+    public Leader startAndAwaitLeader() throws IOException, InterruptedException {
+        startAll();
+        return awaitLeader(Await.TIMEOUT);
     }
 
     /** Does what {@code kv init} does, which started nodes wait for if they advertise a host name. */
@@ -485,9 +497,9 @@ public final class ProcessCluster implements AutoCloseable {
                 },
                 () -> "equal logs. " + describe());
         for (int id : running) {
-            Await.await(
+            Await.until(
                     timeout,
-                    () -> lastOnDisk(id) == last ? Boolean.TRUE : null,
+                    () -> lastOnDisk(id) == last,
                     () -> "entry " + last + " in logs.txt of node " + id + " instead of " + lastOnDisk(id) + ". "
                             + describe());
         }
@@ -536,14 +548,12 @@ public final class ProcessCluster implements AutoCloseable {
                 .mapToLong(NodeStatus::getLastIndex)
                 .max()
                 .orElseThrow();
-        Await.await(
+        Await.until(
                 timeout,
                 () -> others.stream()
-                                .allMatch(other -> report(other)
-                                        .filter(report -> report.getCommitIndex() >= last)
-                                        .isPresent())
-                        ? Boolean.TRUE
-                        : null,
+                        .allMatch(other -> report(other)
+                                .filter(report -> report.getCommitIndex() >= last)
+                                .isPresent()),
                 () -> "all but node " + id + " at index " + last + ". " + describe());
     }
 
@@ -573,7 +583,7 @@ public final class ProcessCluster implements AutoCloseable {
     /** Kills the running nodes. Their files are kept. */
     @Override
     public void close() {
-        removeHook();
+        hook.remove();
         nodes.values().forEach(node -> node.probe.close());
         destroyAll();
         try {
@@ -587,14 +597,5 @@ public final class ProcessCluster implements AutoCloseable {
 
     private void destroyAll() {
         nodes.values().forEach(node -> node.process.destroy());
-    }
-
-    private void removeHook() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            // The JVM is shutting down, and the hook kills the nodes.
-            return;
-        }
     }
 }

@@ -8,11 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** The server processes of a system other than Tenure. They are killed on close, or when this JVM exits. */
 public final class ProcessGroup implements AutoCloseable {
     private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
-    private final Thread hook = new Thread(this::close, "kill-servers");
-
-    public ProcessGroup() {
-        Runtime.getRuntime().addShutdownHook(hook);
-    }
+    private final ShutdownHook hook = new ShutdownHook("kill-servers", this::close);
 
     /** Starts a process that appends its output to the given file. */
     public void start(List<String> command, Path output) throws IOException {
@@ -29,7 +25,7 @@ public final class ProcessGroup implements AutoCloseable {
     /** Also kills child processes, such as those that Redis forks to rewrite its files. */
     @Override
     public void close() {
-        ShutdownHooks.remove(hook);
+        hook.remove();
         List<ProcessHandle> children = processes.stream()
                 .filter(NodeProcess::isRunning)
                 .flatMap(process -> ProcessHandle.of(process.pid()).stream())

@@ -1,6 +1,5 @@
 package io.tenure.bench.harness.process;
 
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.members.Member;
@@ -15,7 +14,7 @@ public final class ReadLeases {
 
     /** Turns the read leases of these members on or off, and waits until the change is committed. */
     public static void set(ProcessCluster cluster, Collection<Integer> ids, boolean isOn) {
-        try (TenureClient client = connect(cluster)) {
+        try (TenureClient client = cluster.connect()) {
             for (Member member : client.members()) {
                 if (ids.contains(member.id()) && member.readLease() != isOn) {
                     client.changeMembers(MemberChange.update(member.id()).withReadLease(isOn));
@@ -28,7 +27,7 @@ public final class ReadLeases {
 
     /** Gives these members read leases for exactly these prefixes, or for all keys if there are none. */
     public static void setPrefixes(ProcessCluster cluster, Collection<Integer> ids, List<String> prefixes) {
-        try (TenureClient client = connect(cluster)) {
+        try (TenureClient client = cluster.connect()) {
             for (int id : ids) {
                 client.changeMembers(
                         prefixes.isEmpty()
@@ -42,7 +41,7 @@ public final class ReadLeases {
 
     /** Waits until each follower whose read lease is enabled holds a valid one. */
     public static void awaitGranted(ProcessCluster cluster) throws InterruptedException {
-        try (TenureClient client = connect(cluster)) {
+        try (TenureClient client = cluster.connect()) {
             cluster.await("a read lease for each holder", () -> areGranted(client));
         } catch (TenureException e) {
             throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);
@@ -62,10 +61,5 @@ public final class ReadLeases {
         return member.readLease()
                 && !member.isLeader()
                 && member.readLeaseLeft().isEmpty();
-    }
-
-    private static TenureClient connect(ProcessCluster cluster) {
-        return TenureClient.connect(
-                ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT), cluster.credentials());
     }
 }

@@ -6,17 +6,17 @@ import java.nio.file.Path;
 /** A directory that is removed on close, or when this JVM exits. */
 public final class RunDirectory implements AutoCloseable {
     private final Path path;
-    private final Thread hook = new Thread(this::close, "remove-directory");
+    private final ShutdownHook hook;
 
     /** Takes ownership of a directory, which need not exist yet. */
     public RunDirectory(Path path) {
         this.path = path;
-        Runtime.getRuntime().addShutdownHook(hook);
+        hook = new ShutdownHook("remove-directory", this::close);
     }
 
     @Override
     public void close() {
-        ShutdownHooks.remove(hook);
+        hook.remove();
         try {
             Directories.remove(path);
         } catch (IOException e) {

@@ -135,6 +135,11 @@ public final class BigDataCommand implements Callable<Integer> {
             description = "how long to measure SET/s, then GET/s, after filling; 0: not at all (${DEFAULT-VALUE})")
     private int speedSeconds;
 
+    private final List<TenureTarget> targets = new ArrayList<>();
+    private ProcessCluster processes;
+    private GcPauses pauses;
+    private Path folder;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (keys < 1 || valueBytes < 1 || logMib < 1 || seconds < 1 || !(rate >= 0) || !(wipedRate > 0)) {
@@ -143,15 +148,14 @@ public final class BigDataCommand implements Callable<Integer> {
         if (speedSeconds < 0) {
             throw cluster.usageError("--speed-seconds must not be negative");
         }
-        if (cluster.nodes() < 3) {
-            throw cluster.usageError("--nodes must be at least 3 to survive a failure");
-        }
+        cluster.checkThatOneNodeCanFail();
         ClusterPlan clusterPlan = GcPauses.withGcLog(cluster.plan("bigdata", withMoreSettings(SETTINGS), jvmOptions()));
         ProcessOptions.warnIfInMemory(clusterPlan);
         boolean passed;
-        List<TenureTarget> targets = new ArrayList<>();
-        try (ProcessCluster processes = new ProcessCluster(clusterPlan)) {
-            GcPauses pauses = new GcPauses(clusterPlan.folder());
+        folder = clusterPlan.folder();
+        try (ProcessCluster started = new ProcessCluster(clusterPlan)) {
+            processes = started;
+            pauses = new GcPauses(folder);
             processes.startAll();
             processes.awaitLeader(TIMEOUT);
             for (int i = 0; i < CLIENTS; i++) {
@@ -159,15 +163,15 @@ public final class BigDataCommand implements Callable<Integer> {
                 // Connect and open the session before any write is timed.
                 targets.get(i).set(KEY_PREFIX, "").join();
             }
-            passed = fill(processes, targets, pauses, clusterPlan.folder());
+            passed = fill();
             if (speedSeconds > 0) {
-                passed &= measureSpeed(Workload.SET, OUTSTANDING_OF_SET, targets);
-                passed &= measureSpeed(Workload.GET, OUTSTANDING_OF_GET, targets);
+                passed &= measureSpeed(Workload.SET, OUTSTANDING_OF_SET);
+                passed &= measureSpeed(Workload.GET, OUTSTANDING_OF_GET);
             }
-            passed &= overwrite(processes, targets, pauses, clusterPlan.folder());
-            measureMemory(processes);
-            measureRestart(processes, targets);
-            measureWiped(processes, targets);
+            passed &= overwrite();
+            measureMemory();
+            measureRestart();
+            measureWiped();
             for (int id : processes.ids()) {
                 System.out.printf(
                         Locale.ROOT,
@@ -175,7 +179,7 @@ public final class BigDataCommand implements Callable<Integer> {
                         id,
                         Footprint.residentBytes(processes.pid(id)) / MIB);
             }
-            passed &= replaceHalf(processes, targets, clusterPlan.folder());
+            passed &= replaceHalf();
         } finally {
             targets.forEach(Target::close);
         }
@@ -217,12 +221,11 @@ public final class BigDataCommand implements Callable<Integer> {
                 varyingLengths);
     }
 
-    private boolean fill(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path directory)
-            throws IOException, InterruptedException {
+    private boolean fill() throws IOException, InterruptedException {
         long termBefore = processes.awaitLeader(TIMEOUT).term();
         long begin = System.nanoTime();
         List<String> slowest;
-        try (SlowWrites slow = slowWrites(processes, directory)) {
+        try (SlowWrites slow = slowWrites()) {
             Preload.run(plan(OUTSTANDING_OF_FILLING, 0), targets, invoke -> slow.ended(invoke, System.nanoTime()));
             slowest = slow.report();
         }
@@ -244,8 +247,7 @@ public final class BigDataCommand implements Callable<Integer> {
     }
 
     /** Measures throughput after a warm-up, which the read path has not had yet. */
-    private boolean measureSpeed(Workload workload, int outstanding, List<TenureTarget> targets)
-            throws IOException, InterruptedException {
+    private boolean measureSpeed(Workload workload, int outstanding) throws IOException, InterruptedException {
         LoadReport report =
                 new LoadRun(plan(workload, outstanding, 0, false), targets).run(speedSeconds / 2.0, speedSeconds);
         System.out.println(report.toText());
@@ -253,14 +255,13 @@ public final class BigDataCommand implements Callable<Integer> {
     }
 
     /** Overwrites keys at a fixed rate while the nodes take snapshots. */
-    private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, GcPauses pauses, Path directory)
-            throws IOException, InterruptedException {
+    private boolean overwrite() throws IOException, InterruptedException {
         List<Path> directories =
                 processes.ids().stream().map(processes::dataFolder).toList();
         long termBefore = processes.awaitLeader(TIMEOUT).term();
 
         try (SnapshotWatch watch = new SnapshotWatch(directories);
-                SlowWrites slow = slowWrites(processes, directory)) {
+                SlowWrites slow = slowWrites()) {
             Load load = new Load(plan(Workload.SET, OUTSTANDING, rate, true), targets, new Latencies(), operation -> {
                 long returned = Math.min(operation.returned(), System.nanoTime());
                 watch.ended(operation.invoke(), returned);
@@ -324,14 +325,14 @@ public final class BigDataCommand implements Callable<Integer> {
     }
 
     /** Returns the node's heldBytes metric, once its snapshot has finished and the retained memory is freed. */
-    private static long heldBytes(ProcessCluster processes, int node) throws InterruptedException {
+    private long heldBytes(int node) throws InterruptedException {
         processes.awaitCaughtUp(node, TIMEOUT);
         Path written = processes.dataFolder(node).resolve("snapshot.tmp");
         long held = 0;
         long before;
         do {
             before = held;
-            Await.await(TIMEOUT, () -> Files.exists(written) ? null : Boolean.TRUE, () -> "the end of " + written);
+            Await.until(TIMEOUT, () -> Files.notExists(written), () -> "the end of " + written);
             Await.pause(CLEANING_STEP);
             held = NamedNumbers.of(
                             Await.await(TIMEOUT, () -> processes.report(node).orElse(null), processes::describe))
@@ -341,9 +342,9 @@ public final class BigDataCommand implements Callable<Integer> {
     }
 
     /** Measures a follower, because the full GC that this needs would stall a leader. */
-    private void measureMemory(ProcessCluster processes) throws IOException, InterruptedException {
-        int follower = follower(processes);
-        long held = heldBytes(processes, follower);
+    private void measureMemory() throws IOException, InterruptedException {
+        int follower = follower();
+        long held = heldBytes(follower);
         try (HeapAllocation heap = HeapAllocation.of(processes.pid(follower))
                 .orElseThrow(() -> new IOException("the JVM of node " + follower + " can't be asked for its heap"))) {
             System.out.printf(
@@ -356,13 +357,12 @@ public final class BigDataCommand implements Callable<Integer> {
         }
     }
 
-    private static int follower(ProcessCluster processes) throws InterruptedException {
+    private int follower() throws InterruptedException {
         return (processes.awaitLeader(TIMEOUT).id() + 1) % processes.ids().size();
     }
 
     /** Writes until a node's log reaches the size given by {@code --log}. */
-    private void growLog(ProcessCluster processes, List<TenureTarget> targets, int node)
-            throws IOException, InterruptedException {
+    private void growLog(int node) throws IOException, InterruptedException {
         List<String> settings = withMoreSettings(SETTINGS_WITHOUT_COMPACTION);
         settings.add("profile: " + cluster.profile());
         processes.changeSettings(settings);
@@ -377,20 +377,19 @@ public final class BigDataCommand implements Callable<Integer> {
         load.stop(TIMEOUT);
     }
 
-    private void measureRestart(ProcessCluster processes, List<TenureTarget> targets)
-            throws IOException, InterruptedException {
-        int follower = follower(processes);
+    private void measureRestart() throws IOException, InterruptedException {
+        int follower = follower();
         Path directory = processes.dataFolder(follower);
         if (Footprint.logTextBytes(directory) < logMib * MIB) {
-            growLog(processes, targets, follower);
+            growLog(follower);
         }
         processes.awaitEqual(TIMEOUT);
         processes.terminate(follower);
         long begin = System.nanoTime();
         processes.start(follower);
-        Await.await(
+        Await.until(
                 TIMEOUT,
-                () -> processes.report(follower).isPresent() ? Boolean.TRUE : null,
+                () -> processes.report(follower).isPresent(),
                 () -> "an answer of node " + follower + ". " + processes.describe());
         double respondsAfter = secondsSince(begin);
         processes.awaitCaughtUp(follower, TIMEOUT);
@@ -406,9 +405,8 @@ public final class BigDataCommand implements Callable<Integer> {
                 processes.cpuTime(follower).toMillis() / 1e3);
     }
 
-    private void measureWiped(ProcessCluster processes, List<TenureTarget> targets)
-            throws IOException, InterruptedException {
-        int follower = follower(processes);
+    private void measureWiped() throws IOException, InterruptedException {
+        int follower = follower();
         Load load = new Load(plan(OUTSTANDING, wipedRate), targets, new Latencies(), operation -> {});
         load.start();
         processes.kill(follower);
@@ -432,28 +430,21 @@ public final class BigDataCommand implements Callable<Integer> {
      * Replaces every second key. No memory slab becomes empty that way, so the node must compact them to reclaim
      * memory.
      */
-    private boolean replaceHalf(ProcessCluster processes, List<TenureTarget> targets, Path directory)
-            throws IOException, InterruptedException {
+    private boolean replaceHalf() throws IOException, InterruptedException {
         ProcessCluster.Leader leader = processes.awaitLeader(TIMEOUT);
         LoadPlan plan = plan(OUTSTANDING_OF_FILLING, 0);
         KeyGenerator names = new KeyGenerator(plan);
         ValueGenerator values = new ValueGenerator("others", plan);
         AtomicLong missing = new AtomicLong();
-        long before = heldBytes(processes, leader.id());
+        long before = heldBytes(leader.id());
         writeHalf(
                 "keys deleted",
-                processes,
-                directory,
                 i -> targets.get(i % CLIENTS)
                         .delete(names.name(2 * i))
                         .thenAccept(wasThere -> missing.addAndGet(wasThere ? 0 : 1)));
-        long between = heldBytes(processes, leader.id());
-        writeHalf(
-                "other keys set",
-                processes,
-                directory,
-                i -> targets.get(i % CLIENTS).set(names.name(keys + i), values.next()));
-        long after = heldBytes(processes, leader.id());
+        long between = heldBytes(leader.id());
+        writeHalf("other keys set", i -> targets.get(i % CLIENTS).set(names.name(keys + i), values.next()));
+        long after = heldBytes(leader.id());
         long elections = processes.awaitLeader(TIMEOUT).term() - leader.term();
         System.out.printf(
                 Locale.ROOT,
@@ -467,12 +458,11 @@ public final class BigDataCommand implements Callable<Integer> {
         return elections == 0 && missing.get() == 0;
     }
 
-    private void writeHalf(
-            String what, ProcessCluster processes, Path directory, IntFunction<CompletableFuture<?>> write)
+    private void writeHalf(String what, IntFunction<CompletableFuture<?>> write)
             throws IOException, InterruptedException {
         int half = keys / 2;
         long begin = System.nanoTime();
-        try (SlowWrites slow = slowWrites(processes, directory)) {
+        try (SlowWrites slow = slowWrites()) {
             Preload.each(half, write, invoke -> slow.ended(invoke, System.nanoTime()));
             double took = secondsSince(begin);
             System.out.printf(Locale.ROOT, "%d %s in %.1f s, %.0f/s%n", half, what, took, half / took);
@@ -480,14 +470,13 @@ public final class BigDataCommand implements Callable<Integer> {
         }
     }
 
-    private static SlowWrites slowWrites(ProcessCluster processes, Path directory)
-            throws IOException, InterruptedException {
+    private SlowWrites slowWrites() throws IOException, InterruptedException {
         int leader = processes.awaitLeader(TIMEOUT).id();
         List<Long> pids = processes.ids().stream()
                 .sorted(Comparator.comparing(id -> id != leader))
                 .map(processes::pid)
                 .toList();
-        return new SlowWrites(directory, pids);
+        return new SlowWrites(folder, pids);
     }
 
     private static double secondsSince(long nanos) {

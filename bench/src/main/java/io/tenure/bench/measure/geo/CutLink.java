@@ -33,9 +33,4 @@ final class CutLink implements Fault {
                                 .toList(),
                         byDistance));
     }
-
-    @Override
-    public void heal(GeoSystem system, Wan wan, String leader) {
-        wan.restore();
-    }
 }

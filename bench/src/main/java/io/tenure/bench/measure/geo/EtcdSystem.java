@@ -24,9 +24,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * An etcd cluster on the emulated network. All members must use the same peer addresses, so each gets a placeholder
@@ -164,26 +164,23 @@ final class EtcdSystem implements GeoSystem {
 
     @Override
     public void lead(String region) throws InterruptedException {
-        await(
-                () -> {
-                    String leader = leader();
-                    if (leader.equals(region)) {
-                        return Boolean.TRUE;
-                    }
-                    Optional<StatusResponse> target = status(regions.indexOf(region));
-                    if (target.isPresent()) {
-                        // A failure shows in the next poll.
-                        var _ = nodes.get(regions.indexOf(leader))
-                                .call(
-                                        MOVE_LEADER,
-                                        UInt64Value.of(target.get().getHeader().getMemberId()),
-                                        CallOptions.NONE)
-                                .handle((response, error) -> error == null)
-                                .get(Await.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-                    }
-                    return null;
-                },
-                "a leader in " + region);
+        await(() -> leaderNow().filter(leader -> leads(region, leader)).orElse(null), "a leader in " + region);
+    }
+
+    /** Returns whether the region leads already, and otherwise asks the leader to hand over. */
+    private boolean leads(String region, String leader) {
+        if (!leader.equals(region)) {
+            // A failure shows in the next poll.
+            status(regions.indexOf(region))
+                    .ifPresent(target -> nodes.get(regions.indexOf(leader))
+                            .call(
+                                    MOVE_LEADER,
+                                    UInt64Value.of(target.getHeader().getMemberId()),
+                                    CallOptions.NONE.withTimeout(Await.TIMEOUT))
+                            .handle((response, error) -> error == null)
+                            .join());
+        }
+        return leader.equals(region);
     }
 
     @Override
@@ -224,30 +221,16 @@ final class EtcdSystem implements GeoSystem {
         }
     }
 
-    private interface Probe<T> {
-        T poll() throws InterruptedException, ExecutionException, TimeoutException;
-    }
-
     /** Polls until the result is not null. */
-    private <T> T await(Probe<T> probe, String what) throws InterruptedException {
-        long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            try {
-                T response = probe.poll();
-                if (response != null) {
-                    return response;
-                }
-            } catch (ExecutionException | TimeoutException e) {
-                throw new IllegalStateException("etcd: " + what + ": " + e, e);
-            }
-            Await.pause(Duration.ofMillis(100));
-        }
-        StringBuilder output = new StringBuilder();
-        for (int id = 0; id < regions.size(); id++) {
-            output.append(System.lineSeparator()).append(processes.get(id).lastWords());
-        }
-        throw new IllegalStateException(
-                "etcd: not within " + Await.TIMEOUT.toSeconds() + " s: " + what + "; the nodes' output:" + output);
+    private <T> T await(Supplier<T> poll, String what) throws InterruptedException {
+        Supplier<String> output = () -> IntStream.range(0, regions.size())
+                .mapToObj(id -> System.lineSeparator() + processes.get(id).lastWords())
+                .collect(Collectors.joining());
+        return Await.await(
+                Await.TIMEOUT,
+                Duration.ofMillis(100),
+                poll,
+                () -> "etcd: " + what + "; the nodes' output:" + output.get());
     }
 
     @Override

@@ -14,6 +14,8 @@ interface Fault {
     /** Injects the fault, which may last until {@link #heal}. */
     void inject(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
 
-    /** Ends the fault, without waiting for the nodes to recover. */
-    void heal(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
+    /** Ends the fault, without waiting for the nodes to recover. By default, it repairs the network. */
+    default void heal(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException {
+        wan.restore();
+    }
 }

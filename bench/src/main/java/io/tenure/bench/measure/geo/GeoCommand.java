@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures a multi-region cluster on an emulated network.",
             "Runs a node and clients for each region on this machine, measures latency, and injects faults."
-                    + " Writes geo.md, geo.html, geo.json, geo.png, faults.png and geo.hlog (histograms)."
+                    + " Writes geo.md, geo.json, geo.png, faults.png and geo.hlog (histograms)."
         })
 public final class GeoCommand implements Callable<Integer> {
 

@@ -27,11 +27,6 @@ enum LeaderFault implements Fault {
         public void inject(GeoSystem system, Wan wan, String leader) {
             wan.silence(leader);
         }
-
-        @Override
-        public void heal(GeoSystem system, Wan wan, String leader) {
-            wan.restore();
-        }
     },
     STOP("the leader receives SIGTERM; then it is started again") {
         @Override
@@ -62,21 +57,11 @@ enum LeaderFault implements Fault {
         public void inject(GeoSystem system, Wan wan, String leader) {
             wan.isolate(leader);
         }
-
-        @Override
-        public void heal(GeoSystem system, Wan wan, String leader) {
-            wan.restore();
-        }
     },
     CUTS("the routes marked as cut in the matrix are blocked in one direction, then restored") {
         @Override
         public void inject(GeoSystem system, Wan wan, String leader) {
             wan.cutOneWay();
-        }
-
-        @Override
-        public void heal(GeoSystem system, Wan wan, String leader) {
-            wan.restore();
         }
     };
 

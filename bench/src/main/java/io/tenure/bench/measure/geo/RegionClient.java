@@ -6,8 +6,8 @@ import io.tenure.bench.harness.load.Target;
 import io.tenure.bench.harness.load.TenureTarget;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ReadLeases;
+import io.tenure.bench.harness.process.Transfers;
 import io.tenure.client.ClientOptions;
-import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
@@ -97,16 +97,7 @@ final class RegionClient {
     /** Transfers leadership to this region. Even if it leads already, that keeps latency from moving the leader. */
     void lead(String wanted) throws InterruptedException {
         try (TenureClient client = connect()) {
-            Await.until(() -> transferLeadership(client, wanted), () -> "a leader in " + wanted);
-        }
-    }
-
-    private boolean transferLeadership(TenureClient client, String wanted) {
-        try {
-            client.transfer(regions.indexOf(wanted));
-            return true;
-        } catch (NotDoneException e) {
-            return false; // The transfer target may have to catch up first, so retry.
+            Transfers.retry(() -> client.transfer(regions.indexOf(wanted)));
         }
     }
 

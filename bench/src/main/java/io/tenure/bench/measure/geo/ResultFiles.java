@@ -26,7 +26,6 @@ final class ResultFiles {
         Files.createDirectories(directory);
         ReportPage page = GeoReport.of(results, PICTURE);
         Files.writeString(directory.resolve("geo.md"), page.markdown());
-        Files.writeString(directory.resolve("geo.html"), page.html(results.title()));
         Files.writeString(
                 directory.resolve("geo.json"),
                 JSON.writerWithDefaultPrettyPrinter().writeValueAsString(results) + "\n");

@@ -9,10 +9,9 @@ import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.NodeEnvironment;
 import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.bench.harness.process.ReadLeases;
+import io.tenure.bench.harness.process.Transfers;
 import io.tenure.bench.measure.geo.network.Wan;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
-import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;
 import io.tenure.protocol.HealthFindings;
@@ -176,8 +175,7 @@ final class TenureSystem implements GeoSystem {
      * forward Redis writes to that address each get the delay of their own route.
      */
     private void advertiseRelays() throws IOException {
-        try (TenureClient client =
-                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT))) {
+        try (TenureClient client = cluster.connect()) {
             for (int id : cluster.ids()) {
                 String region = regions.get(id);
                 String farthest = Collections.max(
@@ -300,15 +298,9 @@ final class TenureSystem implements GeoSystem {
     public void lead(String region) throws InterruptedException {
         try (TenureClient client = connectTo(cluster.addresses())) {
             // Wait until no link is reported as flapping, or leadership would move away again during the measurement.
-            Await.await(
-                    Await.TIMEOUT,
-                    () -> hasFlappingLink(client.status()) ? null : region,
-                    () -> "steady links. " + cluster.describe());
+            Await.until(() -> !hasFlappingLink(client.status()), () -> "steady links. " + cluster.describe());
             // Even a transfer to the present leader keeps latency from moving it during the measurement.
-            Await.await(
-                    Await.TIMEOUT,
-                    () -> transferLeadership(client, region).orElse(null),
-                    () -> "a leader in " + region + ". " + cluster.describe());
+            Transfers.retry(() -> client.transfer(regions.indexOf(region)));
         }
     }
 
@@ -320,15 +312,6 @@ final class TenureSystem implements GeoSystem {
         return new HealthFindings(numbers)
                 .among(numbers.keySet()).stream()
                         .anyMatch(finding -> finding.code().equals("link_flapping"));
-    }
-
-    private Optional<String> transferLeadership(TenureClient client, String region) {
-        try {
-            client.transfer(regions.indexOf(region));
-            return Optional.of(region);
-        } catch (NotDoneException e) {
-            return Optional.empty(); // The transfer target may have to catch up first, so retry.
-        }
     }
 
     /** The client learns all node IDs before it is used, so that it needs no advertised address. */

@@ -4,7 +4,6 @@ import io.tenure.bench.harness.process.AllPorts;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.ProcessCluster;
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.proto.NodeStatus;
 import java.io.IOException;
@@ -63,14 +62,7 @@ public final class Stalls implements AutoCloseable {
     public Stalls(ClusterPlan plan, boolean hasEtcdPort) throws IOException {
         ports = hasEtcdPort ? AllPorts.withEtcd(plan.nodes()) : new AllPorts(plan.nodes());
         linesRead = new int[plan.nodes()];
-        cluster = new ProcessCluster(
-                new ClusterPlan(
-                        plan.nodes(),
-                        StallProbe.writeJar(plan.nodeJar(), plan.folder()),
-                        plan.folder(),
-                        plan.settings(),
-                        plan.jvmOptions()),
-                ports);
+        cluster = new ProcessCluster(plan.withNodeJar(StallProbe.writeJar(plan.nodeJar(), plan.folder())), ports);
     }
 
     /** Returns the names of all loads. */
@@ -84,8 +76,7 @@ public final class Stalls implements AutoCloseable {
 
     /** Starts the nodes, and writes the keys that the loads read. */
     public void start() throws IOException, InterruptedException {
-        cluster.startAll();
-        cluster.awaitLeader(TIMEOUT);
+        cluster.startAndAwaitLeader();
         for (int id = 0; ports.hasEtcd() && id < linesRead.length; id++) {
             ports.awaitEtcd(id);
         }
@@ -93,8 +84,7 @@ public final class Stalls implements AutoCloseable {
     }
 
     private void write(Consumer<TenureClient> keys) {
-        try (TenureClient client =
-                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(TIMEOUT))) {
+        try (TenureClient client = cluster.connect()) {
             keys.accept(client);
         }
     }
@@ -148,14 +138,11 @@ public final class Stalls implements AutoCloseable {
     private static void runFor(Duration time, SenderGroup senders, String name) throws InterruptedException {
         long before = senders.done();
         Await.pause(time);
-        Await.await(
-                ROUND_TIMEOUT,
-                () -> senders.done() > before ? Boolean.TRUE : null,
-                () -> "no request of " + name + " succeeded");
+        Await.until(ROUND_TIMEOUT, () -> senders.done() > before, () -> "no request of " + name + " succeeded");
     }
 
     private void awaitAllApplied() throws InterruptedException {
-        Await.await(TIMEOUT, () -> isAllApplied() ? Boolean.TRUE : null, cluster::describe);
+        Await.until(TIMEOUT, () -> isAllApplied(), cluster::describe);
     }
 
     private boolean isAllApplied() {

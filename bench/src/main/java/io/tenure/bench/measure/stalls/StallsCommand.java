@@ -4,7 +4,6 @@ import io.tenure.bench.harness.process.ClusterOptions;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.JvmOptions;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,10 +70,8 @@ public final class StallsCommand implements Callable<Integer> {
         // Pre-touch the heap, or page faults on first use would show up as stalls of the network thread.
         options.addAll(List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch"));
         ClusterPlan plan = cluster.plan("stalls", List.of(), options);
-        Path folder = plan.folder().resolve(isEtcd ? "etcd" : "native");
         boolean isWithinLimit = true;
-        try (Stalls stalls = new Stalls(
-                new ClusterPlan(plan.nodes(), plan.nodeJar(), folder, plan.settings(), plan.jvmOptions()), isEtcd)) {
+        try (Stalls stalls = new Stalls(plan.below(isEtcd ? "etcd" : "native"), isEtcd)) {
             stalls.start();
             System.out.println();
             System.out.println(

@@ -54,7 +54,8 @@ final class FailoverIT {
         ClusterPlan cluster = ClassArchive.plan(3, folder, "lan");
         Map<FailoverScenario, Failover.Result> results = new EnumMap<>(FailoverScenario.class);
         History history = new History();
-        try (FailoverCluster testbed = FailoverCluster.start(cluster, withCuts)) {
+        try (FailoverCluster testbed = new FailoverCluster(cluster, withCuts)) {
+            testbed.processes().startAll();
             for (FailoverScenario scenario : new TreeSet<>(times.keySet())) {
                 assertThat(scenario.needsCuts()).as("%s", scenario).isEqualTo(withCuts);
                 FailoverPlan plan =

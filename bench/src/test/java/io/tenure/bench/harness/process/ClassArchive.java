@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.manual.Repository;
 import java.io.File;
@@ -37,8 +36,7 @@ public enum ClassArchive {
             try (ProcessCluster cluster = new ProcessCluster(plan, new AllPorts(2))) {
                 certificates.secure(cluster);
                 start(cluster);
-                ClientOptions options = ClientOptions.of(cluster.addresses()).withTimeout(Await.TIMEOUT);
-                try (TenureClient client = TenureClient.connect(options, certificates.root())) {
+                try (TenureClient client = cluster.connect()) {
                     client.set("key", "value");
                     client.get("key");
                     client.delete("key");

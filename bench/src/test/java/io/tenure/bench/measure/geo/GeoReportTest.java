@@ -234,9 +234,9 @@ final class GeoReportTest {
     }
 
     @Test
-    void resultsAreWrittenAsHtmlJsonChartsAndHistograms() throws Exception {
+    void resultsAreWrittenAsMarkdownJsonChartsAndHistograms() throws Exception {
         ResultFiles.write(directory, results());
-        assertThat(directory.resolve("geo.html")).content().contains("<td>1,234 / 567</td>", "<img src=\"geo.png\"");
+        assertThat(directory.resolve("geo.md")).content().contains("| 1,234 / 567 |", "](geo.png)");
         assertThat(directory.resolve(ResultFiles.PICTURE)).isNotEmptyFile();
         assertThat(directory.resolve(ResultFiles.FAULTS)).isNotEmptyFile();
         GeoResults read = JsonMapper.builderWithJackson2Defaults()

@@ -57,8 +57,7 @@ final class RedisFailoverIT {
     void start() throws Exception {
         ports = new RedisPorts(NODES, id -> List.of("timeoutMillis: " + (id == SURVIVOR ? 25_000 : 200)));
         cluster = new ProcessCluster(ClassArchive.plan(NODES, directory, "lan"), ports);
-        cluster.startAll();
-        cluster.awaitLeader(Await.TIMEOUT);
+        cluster.startAndAwaitLeader();
     }
 
     @AfterEach
