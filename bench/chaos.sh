@@ -8,7 +8,9 @@
 #                                                       and on; fails if the holders served no read
 #   bench/chaos.sh --quorum-reads                       all nodes have the setting quorumReads
 #   bench/chaos.sh --preallocate-log                    all nodes have the setting preallocateLog
-#   bench/chaos.sh --tls                                all nodes and clients use TLS
+#   bench/chaos.sh --tls                                all nodes and clients use TLS. The relays between the nodes
+#                                                       decrypt it, so link faults affect no TLS record of theirs
+#   bench/chaos.sh --etcd                               clients of the etcd port also read, write, watch and lock
 #   bench/chaos.sh --regions gcp3 --profile geo         nodes and clients are in regions, with delays between them
 #     [--early-commit]                                  fails unless a quarter of the writes is confirmed early
 #     [--prefix-leases] [--binary-values]               read leases for changing prefixes, also on a learner; Base64 in

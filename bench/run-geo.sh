@@ -51,6 +51,29 @@
 #                                       inventory, or else the one that the cluster chooses)
 #     [--out DIR]                       the directory for the results (default: bench/target/geo-NAME-DATE)
 #
+# The faults:
+#   crash       the leader is killed with kill -9
+#   silence     no packet reaches or leaves the leader's host
+#   stop        the leader is stopped with SIGTERM
+#   transfer    leadership is transferred to the next region
+#   holder      the holder of a read lease that is farthest from the leader is killed with kill -9
+#   partition   with --local: the leader's region is cut off, with its clients
+#   cuts        with --local: the links that your own matrix marks are cut in one direction
+#   link        with --local: the link between the leader's region and the farthest one is cut
+#   bulk        with --local: a client beside the leader keeps 64 values of 100 KiB in flight on narrow links
+# With read leases or early commit, --tls is unavailable, and partition, cuts and link need --etcd-api. Add --rate 50
+# when you compare outages with etcd, or requests that wait for their timeout fill the client's limit of 512 in flight.
+#
+# The nodes have no settings for regions. The script waits until the cluster has placed its leader, and keeps it there.
+# --inventory and --gcp are tested against a local sshd and a mock of gcloud, but not with a real Google Cloud account.
+#
+# --local takes about six minutes, and needs no root. With more than three regions, its loads are slower, so that the
+# machine has the same work in total. Each node uses a loopback address from 127.0.0.2 on, which macOS must be given.
+# The relays lose no packets, so they do not show how TCP reacts to loss. They carry no tunnels either, so link and cuts
+# show clients that have only direct routes. A busy host wakes idle virtual cores late, which inflates all latencies.
+# If the report says that its threads woke more than a millisecond late, keep the cores busy at the lowest priority:
+#   for core in 1 2; do chrt --idle 0 timeout 720 sh -c 'while :; do :; done' & done
+#
 # Writes geo.md, geo.json, geo.png, faults.png and geo.hlog (histograms).
 # Exit code 0: the measurement is complete; 1: it failed.
 set -euo pipefail

@@ -9,6 +9,19 @@
 #   --build DIR        The built checkout to run (default: this one). Do not rebuild it during the run.
 #   --report DIR       Only prints the result so far. DIR is the directory that a run prints when it starts.
 #
+# In each round, short-lived clients of all ports use TTLs, locks, watches and Lua scripts. Some send a wrong token, and
+# some vanish. The script then takes a backup, writes 50 MB of large values and transfers leadership. After the pause,
+# it samples each node's live heap, resident memory, threads, file descriptors, child processes and disk use.
+#
+# A figure has levelled off if its median in the last third of the run exceeds that in the second third by no more than
+# the allowance in the report. For disk use, the peak counts. This needs 18 rounds, or about an hour. An activity that
+# fails twice in a row in the first round ends the run. Otherwise, it may fail once plus in 5 % of its attempts, because
+# a busy machine causes elections.
+#
+# The directory is left for you to delete. It has samples.csv, failures.log if an activity failed, and the class
+# histograms of each round. If the heap grows, compare an early histogram with a late one. Each histogram causes a full
+# GC, so the test cannot show memory that only a full GC would release.
+#
 # It needs Linux, a JDK, curl, redis-cli, redis-benchmark and 2 GB under TMPDIR.
 # Exit code 0: passed; 1: a figure grows, or an activity or a node failed; 2: it could not run, or was too short.
 set -euo pipefail

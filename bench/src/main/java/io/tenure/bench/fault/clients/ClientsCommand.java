@@ -45,10 +45,15 @@ import picocli.CommandLine.Spec;
             "Some clients also hold a lock each, which only the outage may cost.",
             "With --balancer, the clients get only the address of an HAProxy in TCP mode, and the nodes' advertised"
                     + " addresses do not answer them. In the 15 s after pause or kill, HAProxy may accept at most 0.3"
-                    + " connections for each client. This needs Linux and haproxy.",
+                    + " connections for each client. This needs Linux and haproxy. Its health checks only connect, so they"
+                    + " do not notice a paused node. Behind it, a client can lose its lock in the event start.",
             "The sessions start as large as after thousands of writes. A write from before each event is retried"
                     + " after it, and must get its first result.",
-            "The clients share threads and skip their own public-key work.",
+            "The clients share threads and skip their own public-key work. On Linux, the applications' threads and the"
+                    + " nodes' optimizing JIT compilers get a low priority. The run needs an idle machine, and four file"
+                    + " descriptors for each client, or eight with --balancer.",
+            "To measure an AOT cache, create it in node/target with 'sh deploy/lib/create-class-archive.sh --aot', and"
+                    + " pass its full path as --jvm-options=-XX:AOTCache=FILE.",
             "On Linux, it prints the TCP connections and segments of the whole machine for each phase.",
             "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
         },

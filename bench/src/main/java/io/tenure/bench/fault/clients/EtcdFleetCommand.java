@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
             "Takes a fleet of etcd clients through failovers, on Tenure and on the etcd on the PATH.",
             "Each client has TLS, a connection to every node, a lease of 15 s and a watch, and retries as Go's client"
                     + " does. The exit code is 1 if one of Tenure's clients loses its lease or misses an event, or if"
-                    + " they cause log entries at rest. This needs Linux and strace."
+                    + " they cause log entries at rest. This needs Linux, strace and three file descriptors for each"
+                    + " client."
         })
 public final class EtcdFleetCommand implements Callable<Integer> {
     enum Step {

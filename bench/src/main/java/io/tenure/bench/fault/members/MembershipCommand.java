@@ -24,9 +24,9 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Changes the members of its own cluster under load. Then it checks that the history is linearizable, and that each acknowledged write is in the log once.",
-            "resize: goes from 1 to 3 to 5 to 3 members, and replaces each, the leader last. No operation may fail, and no write may wait longer than in a rolling restart.",
+            "resize: goes from 1 to 3 to 5 to 3 members, and replaces each, the leader last. No operation may fail, and no write may wait longer than in a rolling restart. Run it on a quiet machine.",
             "crashes: kills the leader, the new node or all nodes at each step of a replacement.",
-            "upgrades: upgrades clusters of the previous version, one node at a time or after a stop of all, and rolls them back. Some of them span regions. No operation may fail while a majority runs, and no lock may be lost.",
+            "upgrades: upgrades clusters of the previous version, one node at a time or after a stop of all, and rolls them back. Clients of both versions read, write and hold a lock. Some clusters span regions, which needs the address 127.0.0.2, as on Linux. No operation may fail while a majority runs, and no lock may be lost.",
             "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
         },
         exitCodeOnExecutionException = 2)

@@ -36,7 +36,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures the throughput and latency of a running cluster.",
             "A closed loop keeps --outstanding operations in flight. With --rate the loop is open:"
-                    + " operations start on a fixed schedule, and latency counts from the scheduled time."
+                    + " operations start on a fixed schedule, and latency counts from the scheduled time.",
+            "Warm new nodes up for a minute, and measure for at least 30 s, because a snapshot distorts the p99 of a"
+                    + " short window."
         })
 public final class LoadCommand implements Callable<Integer> {
     private static final int VALUE_BYTES_DEFAULT = 100;
