@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.ConnectionPurpose;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag that hides a class from the Javadoc.
 public final class ClientInternals {
     private ClientInternals() {}
 

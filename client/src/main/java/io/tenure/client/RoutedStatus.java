@@ -8,6 +8,7 @@ import java.util.Optional;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag that hides a class from the Javadoc.
 public final class RoutedStatus {
     private final ClusterStatus status;
     private final Map<Integer, Route> routesById;
