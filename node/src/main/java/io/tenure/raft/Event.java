@@ -31,7 +31,9 @@ public record Event(Kind kind, int node, long term) {
         DISK_STALLED(false),
         /** The leader steps down because its disk is full, and the others can commit without it. */
         DISK_FULL(false),
-        /** This empty or rejoining node cannot campaign until more members respond. See {@link Raft#awaitedMembers}. */
+        /**
+         * This empty or rejoining node cannot campaign until more members respond. See {@link RaftView#awaitedMembers}.
+         */
         AWAITS_MEMBERS(false),
         /** A follower with a read lease has delayed a commit for too long, and gets no new read lease for a while. */
         HOLDER_SUSPENDED(false);

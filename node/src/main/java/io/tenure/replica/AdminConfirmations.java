@@ -5,7 +5,7 @@ import io.tenure.model.request.TicketBits;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.replica.members.MemberRequests;
 import java.util.ArrayDeque;
@@ -21,12 +21,12 @@ import java.util.function.Consumer;
  * Raft agent's thread.
  */
 final class AdminConfirmations {
-    private final Raft raft;
+    private final RaftView raft;
     private final boolean quorumReads;
     private final Map<Long, AdminCall> unconfirmed = new HashMap<>();
     private final Queue<AdminCall> ready = new ArrayDeque<>();
 
-    AdminConfirmations(Raft raft, boolean quorumReads) {
+    AdminConfirmations(RaftView raft, boolean quorumReads) {
         this.raft = raft;
         this.quorumReads = quorumReads;
     }

@@ -5,7 +5,7 @@ import io.tenure.model.request.Reply;
 import io.tenure.model.request.Response;
 import io.tenure.raft.Input;
 import io.tenure.raft.Outcome;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.members.MemberRequests;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * Serves the requests about members, users and consistency at the leader, and {@code kv init} at any node. Confined to
  * the Raft agent's thread.
  */
-record AdminRequests(Raft raft, MemberRequests members, UserRequests users, ConsistencyCheck check) {
+record AdminRequests(RaftView raft, MemberRequests members, UserRequests users, ConsistencyCheck check) {
     /** Returns the response; {@code step} passes an input to the core. */
     Response serve(AdminCall call, Consumer<Input> step) {
         if (call.request().getMembers().getInit()) {

@@ -1,7 +1,7 @@
 package io.tenure.replica;
 
 import io.tenure.raft.Event;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.replica.dump.NodeListener;
 import java.util.List;
 import org.slf4j.Logger;
@@ -14,7 +14,7 @@ final class EventLog {
     /** The warning about silent members waits for this many election timeouts, because they may just be starting. */
     private static final int AWAITED_TIMES_MIN = 5;
 
-    private final Raft raft;
+    private final RaftView raft;
     private final NodeListener dump;
 
     /** The silent members that the last warning named. */
@@ -22,7 +22,7 @@ final class EventLog {
     /** How many elections did not start because members had not responded. */
     private int awaitedTimes;
 
-    EventLog(Raft raft, NodeListener dump) {
+    EventLog(RaftView raft, NodeListener dump) {
         this.raft = raft;
         this.dump = dump;
     }

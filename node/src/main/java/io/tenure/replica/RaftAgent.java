@@ -20,6 +20,7 @@ import io.tenure.raft.Output;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.raft.TimingInForce;
 import io.tenure.raft.lease.Lease;
@@ -67,7 +68,8 @@ final class RaftAgent implements Stage {
     private static final int REQUESTS_PER_TURN = 4096;
     private static final int SLOW_DISK_BACKLOG_BYTES_MAX = 1 << 20;
 
-    private final Raft raft;
+    private final Raft core;
+    private final RaftView raft;
     private final SessionTracker sessions;
     private final Clock clock;
     private final RaftQueues queues;
@@ -112,6 +114,7 @@ final class RaftAgent implements Stage {
 
     RaftAgent(
             Settings settings,
+            Raft core,
             ReplicaState state,
             Members members,
             Observers observers,
@@ -125,7 +128,8 @@ final class RaftAgent implements Stage {
         this.members = members;
         this.placement = members.placement();
         this.health = placement.monitor();
-        this.raft = state.raft();
+        this.core = core;
+        this.raft = core.view();
         this.conversion = state.conversion();
         this.sessions = new SessionTracker(state, queues.log(), snapshots);
         this.clock = clock;
@@ -150,7 +154,7 @@ final class RaftAgent implements Stage {
                 new CommitTimer(clock, queues.clients().commitTimes()::offer));
         leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published::setLeadership);
         appliedIndex = Math.max(0, store.appliedIndex());
-        raft.step(clock.nanoTime(), applied());
+        core.step(clock.nanoTime(), applied());
         members.founding().follow(raft);
         publishTiming();
         publishMembers();
@@ -159,13 +163,13 @@ final class RaftAgent implements Stage {
 
     /** Call it before the first turn. */
     void requireInit() {
-        raft.step(clock.nanoTime(), new Input.RequireInit());
+        core.step(clock.nanoTime(), new Input.RequireInit());
         meter.followInit();
     }
 
     /** Inspect the core only between turns. */
-    Raft raft() {
-        return raft;
+    Raft core() {
+        return core;
     }
 
     SessionMeter sessionMeter() {
@@ -220,7 +224,7 @@ final class RaftAgent implements Stage {
         }
         tickIfDue();
         placeLeader();
-        Output output = raft.finishTurn();
+        Output output = core.finishTurn();
         members.founding().follow(raft);
         handOver(output);
         if (raft.hasResigned()) {
@@ -362,11 +366,11 @@ final class RaftAgent implements Stage {
     }
 
     private void step(Input input) {
-        raft.step(now, input);
+        core.step(now, input);
         meter.onStep(input);
         leadership.onStep(now, input);
         placement.onStep(now, input, raft);
-        sessions.afterStep();
+        sessions.afterStep(core.takeTruncation());
         members.founding().follow(raft);
         if (input instanceof Input.SnapshotWritten written) {
             snapshots.onWritten(written.last(), written.bytes());
@@ -496,7 +500,7 @@ final class RaftAgent implements Stage {
     /** Queues the pending disk writes for the log stage, and returns whether all of them fit. */
     private boolean handOverPersists() {
         while (queues.log().persists.hasRoom()) {
-            Persist persist = raft.takePersist();
+            Persist persist = core.takePersist();
             if (persist == null) {
                 return true;
             }

@@ -8,6 +8,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.ReadGrants;
@@ -33,7 +34,7 @@ public final class RaftMeter {
         DEPOSED
     }
 
-    private final Raft raft;
+    private final RaftView raft;
     private final CommitTimer timer;
     private final int self;
     private final SortedMap<Integer, LatencyHistogram> roundTrips;
@@ -64,7 +65,7 @@ public final class RaftMeter {
     private volatile boolean isRejoining;
     private volatile boolean awaitsInit;
 
-    RaftMeter(Raft raft, int self, SortedMap<Integer, LatencyHistogram> roundTrips, CommitTimer timer) {
+    RaftMeter(RaftView raft, int self, SortedMap<Integer, LatencyHistogram> roundTrips, CommitTimer timer) {
         this.timer = timer;
         this.raft = raft;
         this.self = self;

@@ -22,6 +22,7 @@ import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Recovered;
 import io.tenure.replica.check.CheckFindings;
 import io.tenure.replica.check.ConsistencyCheck;
@@ -160,7 +161,7 @@ public final class Replica {
     private RaftAgent newRaftAgent(Settings settings, Dependencies dependencies, RaftQueues queues) {
         Clock clock = dependencies.clock();
         RecoveredState recovery = storage.journal.recovery();
-        Raft raft = new Raft(
+        Raft core = new Raft(
                 settings.toParameters(storage.members.founding())
                         .withSentMax(dependencies.bounds().sentMax()),
                 new Recovered(
@@ -173,7 +174,8 @@ public final class Replica {
                 LineEncoder.FOR_CORE,
                 dependencies.random(),
                 clock.nanoTime());
-        storage.members.empty().forEach(peer -> raft.step(clock.nanoTime(), new Input.KnownEmpty(peer)));
+        RaftView raft = core.view();
+        storage.members.empty().forEach(peer -> core.step(clock.nanoTime(), new Input.KnownEmpty(peer)));
         FormatConversion conversion = new FormatConversion(raft, store());
         // A snapshot from before the conversion would claim revisions and versions that are not fixed yet.
         storage.schedule.onlyIf(store()::hasLatestFormat);
@@ -182,6 +184,7 @@ public final class Replica {
         SessionIssuer issuer = new SessionIssuer(new SplittableRandom(identity.bootId()));
         return new RaftAgent(
                 settings,
+                core,
                 new ReplicaState(
                         raft,
                         store(),
@@ -203,7 +206,7 @@ public final class Replica {
     }
 
     private AdminRequests newAdminRequests(
-            Settings settings, Dependencies dependencies, Raft raft, UserLines lines, FormatConversion conversion) {
+            Settings settings, Dependencies dependencies, RaftView raft, UserLines lines, FormatConversion conversion) {
         return new AdminRequests(
                 raft,
                 new MemberRequests(
@@ -344,9 +347,9 @@ public final class Replica {
         return published;
     }
 
-    /** Returns the Raft core. Only the Raft agent's thread or a simulator may read it. */
-    public Raft raft() {
-        return raftAgent.raft();
+    /** Returns the view of the Raft core. Only the Raft agent's thread or a simulator may read it. */
+    public RaftView raft() {
+        return raftAgent.core().view();
     }
 
     /**

@@ -8,7 +8,7 @@ import io.tenure.model.snapshot.SnapshotRequest;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.EntryList;
 import io.tenure.raft.EntryRange;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.replica.users.UserLines;
 import io.tenure.replica.write.ReplicaState;
@@ -18,7 +18,7 @@ import io.tenure.replica.write.ReplicaState;
  * end. Confined to the Raft agent's thread.
  */
 final class SessionTracker {
-    private final Raft raft;
+    private final RaftView raft;
     private final SessionTable sessions;
     private final SessionMeter meter;
     private final UserLines userLines;
@@ -40,13 +40,17 @@ final class SessionTracker {
         trackedIndex = raft.log().lastIndex();
     }
 
-    /** Must follow every step of the core, so that the next request is looked up in a current table. */
-    void afterStep() {
+    /**
+     * Must follow every step of the core, so that the next request is looked up in a current table.
+     *
+     * @param truncatedFrom the lowest index that the step has truncated, or 0
+     */
+    void afterStep(long truncatedFrom) {
         if (raft.role() != Role.LEADER) {
             sessions.dropHashes();
         }
         trackInstalledSnapshot();
-        trackLogChanges();
+        trackLogChanges(truncatedFrom);
     }
 
     void endTurn(long now) {
@@ -77,8 +81,7 @@ final class SessionTracker {
         snapshots.onInstalled(installed, received.bytes());
     }
 
-    private void trackLogChanges() {
-        long truncatedFrom = raft.takeTruncation();
+    private void trackLogChanges(long truncatedFrom) {
         if (truncatedFrom > 0) {
             sessions.onTruncate(truncatedFrom);
             userLines.onTruncate(truncatedFrom);

@@ -94,13 +94,13 @@ final class CanonicalForm {
         length = 0;
         now = node.now;
         leads = node.raft.role() == Role.LEADER;
-        Object durability = get(get(node.raft, "node"), "durability");
+        Object durability = get(get(node.core, "node"), "durability");
         nextWrite = (long) get(durability, "pendingSeq");
         durableWrite = (long) get(durability, "durableSeq");
         number(node.id);
         number(node.rate);
         any(node.phase);
-        any(node.raft);
+        any(node.core);
         any(node.output);
         any(node.hardState);
         any(node.notedTime);
@@ -209,7 +209,7 @@ final class CanonicalForm {
 
     /** Whether a node that leads waits for an old lease. */
     static boolean isWaiting(NodeRun leader) {
-        return isPending(leader.now, (Map<?, ?>) get(get(get(leader.raft, "role"), "wait"), "waitByHolder"));
+        return isPending(leader.now, (Map<?, ?>) get(get(get(leader.core, "role"), "wait"), "waitByHolder"));
     }
 
     private static boolean isPending(long now, Map<?, ?> deadlines) {

@@ -3,6 +3,7 @@ package io.tenure.explore;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.LeaderLease;
 import io.tenure.raft.lease.Lease;
@@ -64,7 +65,7 @@ final class Facts {
     final Event.Step apply;
 
     Facts(NodeRun run) {
-        Raft raft = run.raft;
+        RaftView raft = run.raft;
         change = run.scope.change;
         node = run.id;
         hasGoodClock = !run.scope.clockFaults;
@@ -95,7 +96,7 @@ final class Facts {
         for (int holder = 0; holder < Scope.NODES; holder++) {
             owedRealNanos[holder] = owed.realNanos(holder);
         }
-        hasSkippedProbe = role == Role.LEADER && hasSkippedProbe(raft);
+        hasSkippedProbe = role == Role.LEADER && hasSkippedProbe(run.core);
         hasCommittedWithoutHolder = run.scope.holder
                 && role == Role.LEADER
                 && raft.log().term(commit) == term
@@ -121,7 +122,7 @@ final class Facts {
                 && !lease.limbo().contains(NodeRun.KEY_HASH);
     }
 
-    private static int lastCommittedWrite(Raft raft) {
+    private static int lastCommittedWrite(RaftView raft) {
         int index = (int) raft.commitIndex();
         while (index > 0 && !Entries.isWrite(raft.log().entry(index))) {
             index--;

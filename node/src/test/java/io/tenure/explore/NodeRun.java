@@ -12,6 +12,7 @@ import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.Role;
 import io.tenure.raft.TimeReading;
@@ -62,7 +63,8 @@ final class NodeRun {
     final Scope scope;
     final int id;
     final int rate;
-    Raft raft;
+    Raft core;
+    RaftView raft;
     /** The output of the last turn, or null once it has been dispatched. */
     Output output;
 
@@ -134,7 +136,7 @@ final class NodeRun {
     private boolean isRepeatedRead(Message message) {
         return message instanceof Message.ReadIndex
                 && raft.role() == Role.LEADER
-                && (int) CanonicalForm.get(CanonicalForm.get(CanonicalForm.get(raft, "role"), "reads"), "size") > 0;
+                && (int) CanonicalForm.get(CanonicalForm.get(CanonicalForm.get(core, "role"), "reads"), "size") > 0;
     }
 
     private Input quorumRead() {
@@ -187,15 +189,15 @@ final class NodeRun {
 
     /** Runs a turn like RaftAgent: one input, a tick if one is due, and then the outputs. */
     private void turn(Input input) {
-        raft.step(now, input);
+        core.step(now, input);
         if (scope.offers && input instanceof Input.Propose) {
-            raft.step(now, new Input.Offer(raft.log().lastIndex()));
+            core.step(now, new Input.Offer(raft.log().lastIndex()));
         }
         if (raft.role() == Role.LEADER && now - raft.wakeAtNanos() >= 0) {
-            raft.step(now, new Input.Tick());
+            core.step(now, new Input.Tick());
         }
-        output = raft.finishTurn();
-        raft.takeTruncation();
+        output = core.finishTurn();
+        core.takeTruncation();
         output.events().clear();
         if (scope.steppedReads == 0) {
             publish();
@@ -233,7 +235,7 @@ final class NodeRun {
         Output output = this.output;
         this.output = null;
         notedTime = raft.durableTime();
-        Persist persist = raft.takePersist();
+        Persist persist = core.takePersist();
         for (Output.Send send : output.messages()) {
             if (!scope.preVotes && send.message() instanceof Message.RequestVote vote && vote.preVote()) {
                 continue;
@@ -311,10 +313,10 @@ final class NodeRun {
         read = null;
         published = null;
         publishedReadLease = null;
-        Object stamps = CanonicalForm.get(CanonicalForm.get(raft, "node"), "stamps");
+        Object stamps = CanonicalForm.get(CanonicalForm.get(core, "node"), "stamps");
         firstStamp = Math.max(firstStamp, (long) CanonicalForm.get(stamps, "last") + 1);
         // The numbers of ReadIndex requests start from the same value, and must not repeat either.
-        firstStamp = Math.max(firstStamp, (long) CanonicalForm.get(CanonicalForm.get(raft, "reads"), "lastNumber") + 1);
+        firstStamp = Math.max(firstStamp, (long) CanonicalForm.get(CanonicalForm.get(core, "reads"), "lastNumber") + 1);
         phase = Phase.IDLE;
         start(Math.min(noted, durableLog.size()));
     }
@@ -327,22 +329,23 @@ final class NodeRun {
             Configuration found = log.entry(index).configuration();
             committed = found == null ? committed : found.at(new EntryId(index, log.term(index)));
         }
-        raft = new Raft(
+        core = new Raft(
                 scope.parametersOf(id),
                 new Recovered(hardState, commitIndex, log, notedTime, committed, null),
                 LineEncoder.FOR_CORE,
                 new Draw(firstStamp),
                 now);
+        raft = core.view();
         // Skip the rule that a new cluster's first election must hear from every member, which is not explored.
-        scope.parametersOf(id).founding().ids().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
-        raft.step(now, new Input.Deadlines(scope.deadlines));
+        scope.parametersOf(id).founding().ids().forEach(peer -> core.step(now, new Input.KnownEmpty(peer)));
+        core.step(now, new Input.Deadlines(scope.deadlines));
         applied = commitIndex;
         reportApplied();
         value = 0;
         for (int index = 1; index <= commitIndex; index++) {
             set(durableLog.get(index - 1));
         }
-        output = raft.finishTurn();
+        output = core.finishTurn();
         handOver();
     }
 
@@ -376,7 +379,7 @@ final class NodeRun {
     private void reportApplied() {
         // With early commit, follower reads are checked too, so a leader must know when its applier lags.
         if ((scope.holder && id == Scope.HOLDER) || (scope.offers && scope.steppedReads > 0)) {
-            raft.step(now, new Input.Applied(applied, 0, Long.MAX_VALUE));
+            core.step(now, new Input.Applied(applied, 0, Long.MAX_VALUE));
         }
     }
 

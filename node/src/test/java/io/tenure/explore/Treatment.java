@@ -90,6 +90,7 @@ enum Treatment {
 
     private static List<String> leftOut() {
         return List.of(
+                "Raft.view", // has no state
                 "NodeState.parameters",
                 "NodeState.random",
                 "NodeState.stamps", // written as a part of the read lease

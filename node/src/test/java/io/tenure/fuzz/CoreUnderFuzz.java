@@ -11,6 +11,7 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.Role;
 import io.tenure.raft.SnapshotChunk;
@@ -47,7 +48,8 @@ public final class CoreUnderFuzz {
             Pattern.compile("leader \\d+ contradicts committed entry \\d+|node \\d+ leads term \\d+ too"
                     + "|truncation at \\d+ of committed \\d+");
 
-    private final Raft raft;
+    private final Raft core;
+    private final RaftView raft;
     private final PeerCodec codec = new PeerCodec(SELF);
     private final Map<Long, Long> committedTerms = new HashMap<>();
     private final List<Output.DiskTask> diskTasks = new ArrayList<>();
@@ -80,13 +82,14 @@ public final class CoreUnderFuzz {
                 1 << 20,
                 10_000,
                 Parameters.SENT_MAX);
-        raft = new Raft(
+        core = new Raft(
                 parameters,
                 new Recovered(
                         new HardState(TERM, HardState.NO_VOTE, 350), COMMITTED, log, TimeReading.ZERO, null, null),
                 LineEncoder.FOR_CORE,
                 RandomGeneratorFactory.of("L64X128MixRandom").create(1),
                 nowNanos);
+        raft = core.view();
         for (long index = 1; index <= COMMITTED; index++) {
             committedTerms.put(index, log.term(index));
         }
@@ -142,7 +145,7 @@ public final class CoreUnderFuzz {
     /** Completes all pending log writes. */
     public void persist() {
         long seq = 0;
-        for (Persist next = raft.takePersist(); next != null; next = raft.takePersist()) {
+        for (Persist next = core.takePersist(); next != null; next = core.takePersist()) {
             seq = next.seq();
         }
         if (seq > 0) {
@@ -199,8 +202,8 @@ public final class CoreUnderFuzz {
             return;
         }
         try {
-            raft.step(nowNanos, input);
-            Output output = raft.finishTurn();
+            core.step(nowNanos, input);
+            Output output = core.finishTurn();
             // Only a forged message can raise the term this high, where further elections would overflow it.
             stopped = raft.currentTerm() > TERM_MAX;
             if (!stopped) {
@@ -220,7 +223,7 @@ public final class CoreUnderFuzz {
             requireAcceptable(send);
         }
         diskTasks.addAll(output.diskTasks());
-        raft.takeTruncation();
+        core.takeTruncation();
         require(raft.currentTerm() >= term, "the term went back");
         term = raft.currentTerm();
         require(raft.commitIndex() >= committed, "the commit index went back");

@@ -10,7 +10,7 @@ public final class OfferingLeader {
         elect();
     }
 
-    public Raft raft() {
+    public RaftView raft() {
         return node.raft();
     }
 

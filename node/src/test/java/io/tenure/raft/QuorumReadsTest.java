@@ -107,7 +107,7 @@ final class QuorumReadsTest {
                 .toList();
     }
 
-    private static Raft afterGrant(TestNode holder) {
+    private static RaftView afterGrant(TestNode holder) {
         holder.turn(new Input.Applied(0, 0, Long.MAX_VALUE));
         holder.receive(1, Peers.append(1, EntryId.NONE, 1, LineEncoder.members(withHolders(), 1)));
         long stamp = holder.sentOf(Message.AppendEntryReply.class).get(0).stamp();

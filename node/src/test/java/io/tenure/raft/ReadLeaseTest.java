@@ -28,12 +28,13 @@ final class ReadLeaseTest {
               - {id: 1, peer: "h:3", client: "h:4"}
               - {id: 2, peer: "h:5", client: "h:6"}
             """).toParameters();
-    private final Raft holder = new Raft(
+    private final Raft core = new Raft(
             parameters,
             new Recovered(HardState.INITIAL, 0, new RaftLog(), TimeReading.ZERO, null, null),
             LineEncoder.FOR_CORE,
             new SplittableRandom(1),
             0);
+    private final RaftView holder = core.view();
     private long now = MILLI;
     private long stamp;
     private Output output;
@@ -219,13 +220,13 @@ final class ReadLeaseTest {
 
     /** Disk writes complete immediately. */
     private void turn(Input... inputs) {
-        holder.step(now, new Input.DiskLeft(DiskRoom.PLENTY));
-        List.of(inputs).forEach(input -> holder.step(now, input));
-        Persist persist = holder.takePersist();
+        core.step(now, new Input.DiskLeft(DiskRoom.PLENTY));
+        List.of(inputs).forEach(input -> core.step(now, input));
+        Persist persist = core.takePersist();
         if (persist != null && persist.install() == null) {
-            holder.step(now, new Input.Persisted(persist.seq()));
+            core.step(now, new Input.Persisted(persist.seq()));
         }
-        output = holder.finishTurn();
+        output = core.finishTurn();
         for (Output.Send send : output.messages()) {
             stamp = send.message() instanceof Message.AppendEntryReply reply ? reply.stamp() : stamp;
         }

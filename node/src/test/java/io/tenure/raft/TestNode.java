@@ -16,7 +16,8 @@ final class TestNode {
     final int id;
     final Parameters parameters;
     private final RandomGenerator random;
-    private Raft raft;
+    private Raft core;
+    private RaftView raft;
 
     /** This node's own monotonic clock. */
     long now;
@@ -70,14 +71,15 @@ final class TestNode {
         long commit = Math.min(durableCommit, log.lastIndex());
         log.evict(commit, parameters.logWindowBytesMax());
         now = bootNanos;
-        raft = new Raft(
+        core = new Raft(
                 parameters,
                 new Recovered(durableHardState, commit, log, TimeReading.ZERO, null, null),
                 LineEncoder.FOR_CORE,
                 random,
                 bootNanos);
+        raft = core.view();
         if (peersAreKnownEmpty) {
-            parameters.founding().ids().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
+            parameters.founding().ids().forEach(peer -> core.step(now, new Input.KnownEmpty(peer)));
         }
         applied.clear();
         applied.addAll(durableLog.subList(0, (int) (commit - durableBase.index())));
@@ -113,19 +115,19 @@ final class TestNode {
         return raft != null;
     }
 
-    Raft raft() {
+    RaftView raft() {
         return raft;
     }
 
     void turn(Input... inputs) {
         for (Input input : inputs) {
-            raft.step(now, input);
-            long truncatedFrom = raft.takeTruncation();
+            core.step(now, input);
+            long truncatedFrom = core.takeTruncation();
             if (truncatedFrom > 0) {
                 truncations.add(truncatedFrom);
             }
         }
-        Output output = raft.finishTurn();
+        Output output = core.finishTurn();
         lease = raft.lease();
         take(output);
         while (diskIsFast && isUp() && takeWrite()) {
@@ -189,7 +191,7 @@ final class TestNode {
 
     /** Starts the next disk write, unless one is in progress. */
     boolean takeWrite() {
-        Persist persist = writing.isEmpty() ? raft.takePersist() : null;
+        Persist persist = writing.isEmpty() ? core.takePersist() : null;
         if (persist != null) {
             writing.add(persist);
         }
@@ -198,7 +200,7 @@ final class TestNode {
 
     /** Starts another disk write while one is still in progress. */
     Persist takeAnotherWrite() {
-        Persist persist = raft.takePersist();
+        Persist persist = core.takePersist();
         if (persist != null) {
             writing.add(persist);
         }

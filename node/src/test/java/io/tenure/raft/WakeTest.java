@@ -12,9 +12,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * {@link Raft#wakeAtNanos}: a cluster that gets turns only when a message, a completion or a request arrives, or when
- * it asked to be woken, makes progress, and asks for few wake-ups. Messages are delayed, lost and reordered, disks take
- * their time, nodes crash; then the faults stop.
+ * {@link RaftView#wakeAtNanos}: a cluster that gets turns only when a message, a completion or a request arrives, or
+ * when it asked to be woken, makes progress, and asks for few wake-ups. Messages are delayed, lost and reordered, disks
+ * take their time, nodes crash; then the faults stop.
  */
 final class WakeTest {
     private static final int TICKS_A_SECOND_MAX = 60;

@@ -46,6 +46,7 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.TimeReading;
 import io.tenure.replica.check.CheckFindings;
@@ -114,7 +115,7 @@ final class RaftAgentTest {
         List<Entry> entries = List.of(LineEncoder.noOp(1), LineEncoder.set("x", "1", 0, 0, 1));
         peers.offer(1, new Message.AppendEntry(1, EntryId.NONE, entries, 2, 0, 0, 1));
         agent.doWork();
-        assertThat(agent.raft().commitIndex()).isEqualTo(2);
+        assertThat(agent.core().view().commitIndex()).isEqualTo(2);
         assertThat(commitIndexOfferedForRepair()).isZero();
 
         journal.drain(persist -> persistedSeq.set(persist.seq()), 16);
@@ -132,12 +133,12 @@ final class RaftAgentTest {
         agent.doWork();
         peers.offer(2, second.with(new FoundingClaim(8, FoundingClaim.COMMITTED)));
         agent.doWork();
-        assertThat(agent.raft().log().lastIndex()).isOne();
+        assertThat(agent.core().view().log().lastIndex()).isOne();
         assertThat(reconnected).containsExactly(2);
 
         peers.offer(2, second);
         agent.doWork();
-        assertThat(agent.raft().log().lastIndex())
+        assertThat(agent.core().view().log().lastIndex())
                 .as("a missing ID matches any")
                 .isEqualTo(2);
     }
@@ -164,7 +165,7 @@ final class RaftAgentTest {
                 .isTrue();
         agent.doWork();
 
-        assertThat(agent.raft().leader()).isEqualTo(1);
+        assertThat(agent.core().view().leader()).isEqualTo(1);
     }
 
     /**
@@ -186,7 +187,8 @@ final class RaftAgentTest {
 
         Reply reply = onlyReply();
         assertThat(reply.outcome()).isEqualTo(Outcome.DONE);
-        assertThat(SessionIds.termOf(reply.session())).isEqualTo(agent.raft().currentTerm());
+        assertThat(SessionIds.termOf(reply.session()))
+                .isEqualTo(agent.core().view().currentTerm());
     }
 
     /**
@@ -202,7 +204,7 @@ final class RaftAgentTest {
         agent.doWork();
 
         assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
-        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+        assertThat(agent.core().view().log().lastIndex()).isEqualTo(1);
     }
 
     /** Otherwise these keys would wait until all other expired keys are deleted. */
@@ -220,16 +222,16 @@ final class RaftAgentTest {
                 Entry line = propose.entries().entry(0);
                 lines.add(new String(line.bytes(), line.offset(), "TXN DEL k1000".length(), StandardCharsets.UTF_8));
             } else {
-                agent.raft().step(clock.get(), input);
+                agent.core().step(clock.get(), input);
             }
         };
-        PendingRequests pending =
-                new PendingRequests(agent.raft(), state(agent.raft()).issuer(), response -> {});
+        PendingRequests pending = new PendingRequests(
+                agent.core().view(), state(agent.core().view()).issuer(), response -> {});
         ClientRequests requests =
-                new ClientRequests(state(agent.raft()), 1024, 0, pending, new RenewalCounts(), clock::get, step);
+                new ClientRequests(state(agent.core().view()), 1024, 0, pending, new RenewalCounts(), clock::get, step);
         Runnable turn = () -> {
             requests.take(clock.addAndGet(10_000_000), clients, 1);
-            agent.raft().finishTurn();
+            agent.core().finishTurn();
         };
 
         for (int turns = 0; turns < 10 && lines.size() < 2; turns++) {
@@ -246,9 +248,10 @@ final class RaftAgentTest {
         lead();
         new Applier(store, clock::get, applier, replies, new Inbox<>(2, () -> {}), new Silent())
                 .apply(1, List.of(LineEncoder.noOp(0)));
-        Raft raft = agent.raft();
+        Raft core = agent.core();
+        RaftView raft = core.view();
         FormatConversion conversion = state(raft).conversion();
-        Consumer<Input> step = input -> raft.step(clock.get(), input);
+        Consumer<Input> step = input -> core.step(clock.get(), input);
 
         step.accept(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
         conversion.proceed(step);
@@ -268,13 +271,13 @@ final class RaftAgentTest {
         offerSet(77, " ".repeat(1 << 20).getBytes(StandardCharsets.UTF_8));
         offerSet(78, new byte[] {'v'});
         agent.doWork();
-        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+        assertThat(agent.core().view().log().lastIndex()).isEqualTo(1);
 
         for (int turns = 0; agent.doWork() > 0; turns++) {
             assertThat(turns).isLessThan(100);
         }
-        assertThat(agent.raft().log().entry(2).length()).isEqualTo("SET k  0\n".length() + (2 << 20));
-        assertThat(agent.raft().log().entry(3).number()).isEqualTo(78);
+        assertThat(agent.core().view().log().entry(2).length()).isEqualTo("SET k  0\n".length() + (2 << 20));
+        assertThat(agent.core().view().log().entry(3).number()).isEqualTo(78);
     }
 
     @Test
@@ -284,7 +287,10 @@ final class RaftAgentTest {
             offerSet(number, new byte[] {'v'});
         }
         agent.doWork();
-        assertThat(agent.raft().log().entries(2, agent.raft().log().lastIndex()))
+        assertThat(agent.core()
+                        .view()
+                        .log()
+                        .entries(2, agent.core().view().log().lastIndex()))
                 .extracting(Entry::number)
                 .containsExactly(77L, 79L, 78L);
     }
@@ -298,7 +304,7 @@ final class RaftAgentTest {
         agent.doWork();
 
         assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
-        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+        assertThat(agent.core().view().log().lastIndex()).isEqualTo(1);
     }
 
     @Test
@@ -308,8 +314,8 @@ final class RaftAgentTest {
         for (int turns = 0; agent.doWork() > 0; turns++) {
             assertThat(turns).isLessThan(100);
         }
-        assertThat(agent.raft().log().lastIndex()).isEqualTo(2);
-        assertThat(new String(agent.raft().log().entry(2).bytes(), StandardCharsets.UTF_8))
+        assertThat(agent.core().view().log().lastIndex()).isEqualTo(2);
+        assertThat(new String(agent.core().view().log().entry(2).bytes(), StandardCharsets.UTF_8))
                 .isEqualTo("SET n 1 0\n");
         assertThat(replies.isEmpty()).as("nobody is refused").isTrue();
     }
@@ -321,7 +327,7 @@ final class RaftAgentTest {
         assertThat(agent.doWork()).as("work left").isZero();
 
         assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
-        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+        assertThat(agent.core().view().log().lastIndex()).isEqualTo(1);
     }
 
     private void beginLongTransaction() {
@@ -330,7 +336,7 @@ final class RaftAgentTest {
                 .apply(1, List.of(Format.birth(0)));
         offerLongTransaction(77);
         assertThat(agent.doWork()).as("work left").isPositive();
-        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+        assertThat(agent.core().view().log().lastIndex()).isEqualTo(1);
     }
 
     /** The transaction increments a counter, and then reads more keys than one turn allows. */
@@ -388,7 +394,7 @@ final class RaftAgentTest {
         sync();
         peers.offer(1, ack((Message.AppendEntry) sent.get(sent.size() - 1)));
         agent.doWork();
-        assertThat(agent.raft().commitIndex()).isEqualTo(1);
+        assertThat(agent.core().view().commitIndex()).isEqualTo(1);
     }
 
     private void sync() {
@@ -412,13 +418,14 @@ final class RaftAgentTest {
 
     private RaftAgent agent() {
         Settings settings = Settings.parse("node0.yaml", SETTINGS);
-        Raft raft = new Raft(
+        Raft core = new Raft(
                 settings.toParameters(),
                 new Recovered(HardState.INITIAL, 0, new RaftLog(), TimeReading.ZERO, null, null),
                 LineEncoder.FOR_CORE,
                 new SplittableRandom(1),
                 0);
-        settings.peerIds().forEach(peer -> raft.step(0, new Input.KnownEmpty(peer)));
+        RaftView raft = core.view();
+        settings.peerIds().forEach(peer -> core.step(0, new Input.KnownEmpty(peer)));
         ClientQueues clientQueues = new ClientQueues(
                 clients,
                 () -> {},
@@ -458,10 +465,10 @@ final class RaftAgentTest {
                 published,
                 new PauseCheck(clock::get, published, false, _ -> Hello.getDefaultInstance()),
                 new Silent());
-        return new RaftAgent(settings, state, members, observers, clock::get, queues);
+        return new RaftAgent(settings, core, state, members, observers, clock::get, queues);
     }
 
-    private ReplicaState state(Raft raft) {
+    private ReplicaState state(RaftView raft) {
         SessionTable sessions = new SessionTable(16, 16, Long.MAX_VALUE);
         FormatConversion conversion = new FormatConversion(raft, store);
         UserLines userLines = new UserLines(store, () -> Users.NONE, new Published(), 0);

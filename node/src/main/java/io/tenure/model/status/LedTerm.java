@@ -1,6 +1,6 @@
 package io.tenure.model.status;
 
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 
 /**
@@ -12,7 +12,7 @@ public record LedTerm(long term, boolean isOver) {
     public static final LedTerm NONE = new LedTerm(-1, true);
 
     /** Returns the updated record for the current Raft state, or null if nothing has changed. */
-    public LedTerm next(Raft raft) {
+    public LedTerm next(RaftView raft) {
         boolean leads = raft.role() == Role.LEADER;
         if (leads && raft.currentTerm() == term) {
             return null;

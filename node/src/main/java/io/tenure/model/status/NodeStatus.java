@@ -2,7 +2,7 @@ package io.tenure.model.status;
 
 import io.tenure.model.request.Reply;
 import io.tenure.raft.MemoryUse;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
 import io.tenure.raft.lease.Lease;
@@ -27,7 +27,7 @@ public record NodeStatus(
         MemoryUse memory,
         Timing timing) {
     /** Builds the status from the Raft core. {@code lease} is null if there is none. */
-    public static NodeStatus of(Raft raft, Lease lease, DiskSpace disk) {
+    public static NodeStatus of(RaftView raft, Lease lease, DiskSpace disk) {
         return new NodeStatus(
                 raft.role(),
                 raft.currentTerm(),

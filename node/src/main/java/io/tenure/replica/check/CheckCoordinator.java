@@ -5,7 +5,7 @@ import io.tenure.protocol.proto.CheckReply;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.CheckResult;
 import io.tenure.protocol.proto.StateHash;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 /** The leader's part of the consistency check, for one term. It runs one check at a time. */
 final class CheckCoordinator {
     final long term;
-    private final Raft raft;
+    private final RaftView raft;
     private final BiConsumer<Integer, CheckFrame> send;
     /** For each member that wants a check, the commit index when it last asked. */
     private final Map<Integer, Long> catchUpIndexes = new HashMap<>();
@@ -26,7 +26,7 @@ final class CheckCoordinator {
 
     private CheckResult lastResult;
 
-    CheckCoordinator(Raft raft, BiConsumer<Integer, CheckFrame> send) {
+    CheckCoordinator(RaftView raft, BiConsumer<Integer, CheckFrame> send) {
         this.raft = raft;
         this.term = raft.currentTerm();
         this.send = send;

@@ -14,6 +14,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.protocol.proto.StateHash;
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class ConsistencyCheck {
 
     private final int self;
     private final long everyNanos;
-    private final Raft raft;
+    private final RaftView raft;
     private final StoreReader store;
     private final LongFunction<HashJob> hashAt;
     private final CheckFindings findings;
@@ -76,7 +77,7 @@ public final class ConsistencyCheck {
 
     public ConsistencyCheck(
             Settings settings,
-            Raft raft,
+            RaftView raft,
             StoreReader store,
             LongFunction<HashJob> hashAt,
             CheckFindings findings,

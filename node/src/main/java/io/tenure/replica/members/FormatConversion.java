@@ -4,7 +4,7 @@ import io.tenure.kv.store.ReservedKeys;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class FormatConversion {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatConversion.class);
 
-    private final Raft raft;
+    private final RaftView raft;
     private final StateMachine store;
 
     /** The last entry that this class has appended, and its term. The next step waits until it is applied. */
@@ -29,7 +29,7 @@ public final class FormatConversion {
 
     private long appendedTerm = -1;
 
-    public FormatConversion(Raft raft, StateMachine store) {
+    public FormatConversion(RaftView raft, StateMachine store) {
         this.raft = raft;
         this.store = store;
     }

@@ -2,7 +2,7 @@ package io.tenure.replica.members;
 
 import io.tenure.cluster.FoundingClaims;
 import io.tenure.raft.FoundingClaim;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.stage.Wakeable;
 import java.util.SplittableRandom;
@@ -39,7 +39,7 @@ public final class FoundingAgreement {
     }
 
     /** Must follow every step of the core. */
-    public void follow(Raft raft) {
+    public void follow(RaftView raft) {
         if (id() != 0 || !hasFirstEntry(raft)) {
             return;
         }
@@ -56,7 +56,7 @@ public final class FoundingAgreement {
     }
 
     /** Returns the claim that this node sends with its entries. */
-    public FoundingClaim toSend(Raft raft) {
+    public FoundingClaim toSend(RaftView raft) {
         return claims.ofTerm(id() == 0 && hasFirstEntry(raft) ? raft.log().term(1) : FoundingClaim.COMMITTED);
     }
 
@@ -66,7 +66,7 @@ public final class FoundingAgreement {
         return id() == 0 || claim.id() == 0 || claim.id() == id();
     }
 
-    private static boolean hasFirstEntry(Raft raft) {
+    private static boolean hasFirstEntry(RaftView raft) {
         return raft.log().base().index() <= 1 && raft.log().lastIndex() > 0;
     }
 

@@ -15,7 +15,7 @@ import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.Member;
 import io.tenure.raft.Obstacle;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.KeyPrefixes;
 import io.tenure.storage.entry.ConfigurationText;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class MemberRequests {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberRequests.class);
 
-    private final Raft raft;
+    private final RaftView raft;
     private final FormatConversion conversion;
     private final PlacementState placement;
     private final RandomGenerator random;
@@ -57,7 +57,7 @@ public final class MemberRequests {
      * the empty string.
      */
     public MemberRequests(
-            Raft raft,
+            RaftView raft,
             FormatConversion conversion,
             Settings settings,
             PlacementState placement,

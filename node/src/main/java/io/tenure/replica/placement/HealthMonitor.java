@@ -13,7 +13,7 @@ import io.tenure.model.status.PortRequests;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Timing;
 import io.tenure.raft.TimingInForce;
 import io.tenure.stage.LatencyHistogram;
@@ -106,7 +106,7 @@ public final class HealthMonitor {
     }
 
     /** Handles a ping or its response. */
-    public void receive(long now, int from, PeerMessage message, Raft raft) {
+    public void receive(long now, int from, PeerMessage message, RaftView raft) {
         onMessage(now, from);
         if (message instanceof Ping ping) {
             pings.onPing(from, ping, ownReport(now, raft, health.majorityOf(self)), requests.load(now));
@@ -127,7 +127,7 @@ public final class HealthMonitor {
      *
      * @param mayMove whether leadership may move even without a fault, for which the disks must be known too
      */
-    public boolean turn(long now, Raft raft, boolean mayMove) {
+    public boolean turn(long now, RaftView raft, boolean mayMove) {
         if (pings.turn(now)) {
             update(now, raft);
             publish.accept(ownHealth(now));
@@ -141,7 +141,7 @@ public final class HealthMonitor {
         return byHealth && fsyncs.isIdle() && fsyncs.isInDoubt();
     }
 
-    private void update(long now, Raft raft) {
+    private void update(long now, RaftView raft) {
         Map<Integer, HealthReport> reports = pings.reports(now);
         reports.put(self, ownReport(now, raft, Majority.NONE));
         Configuration members = raft.configuration();
@@ -150,7 +150,7 @@ public final class HealthMonitor {
     }
 
     /** Compares this leader with the other voters as of now. */
-    Rivals rivals(long now, Raft raft, Map<Integer, Long> writtenBytes) {
+    Rivals rivals(long now, RaftView raft, Map<Integer, Long> writtenBytes) {
         update(now, raft);
         Rivals.Trouble trouble = Rivals.Trouble.NONE;
         if (raft.refusesWrites()) {
@@ -177,7 +177,7 @@ public final class HealthMonitor {
         return new OwnHealth(links, fsyncs.medianNanos(), health.hasSlowDisk(self));
     }
 
-    private HealthReport ownReport(long now, Raft raft, Majority majority) {
+    private HealthReport ownReport(long now, RaftView raft, Majority majority) {
         return new HealthReport(
                 pings.links(now),
                 pings.lossyPeers(),

@@ -13,6 +13,7 @@ import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.Member;
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.raft.Successor;
 import io.tenure.raft.TransferCause;
@@ -95,20 +96,20 @@ public final class LeaderPlacement {
     }
 
     /** Whether priority or latency may move leadership away from the present leader. */
-    public boolean mayMove(Raft raft) {
+    public boolean mayMove(RaftView raft) {
         return (usesLatency(raft) && ids.size() > 1) || ranks.getOrDefault(raft.leader(), topRank) < topRank;
     }
 
-    private boolean usesLatency(Raft raft) {
+    private boolean usesLatency(RaftView raft) {
         return wanted.movesByLatency(raft.hasGeoTiming());
     }
 
     /** Call it after the core has processed each input. */
-    public void onStep(long now, Input input, Raft raft) {
+    public void onStep(long now, Input input, RaftView raft) {
         hold.onStep(now, input, raft.currentTerm());
     }
 
-    private long holdNanos(long now, Raft raft) {
+    private long holdNanos(long now, RaftView raft) {
         return wanted.holdsLeader() ? hold.leftNanos(now, raft.currentTerm()) : 0;
     }
 
@@ -117,7 +118,7 @@ public final class LeaderPlacement {
      *
      * @param isTransfer whether a change of leader in this turn is due to a transfer
      */
-    public Move turn(long now, Raft raft, boolean isTransfer) {
+    public Move turn(long now, RaftView raft, boolean isTransfer) {
         if (ids.size() > 1) {
             leadership.turn(now, raft);
         }
@@ -156,7 +157,7 @@ public final class LeaderPlacement {
         return raft.holdsRequests() ? null : choose(now, raft);
     }
 
-    private Move choose(long now, Raft raft) {
+    private Move choose(long now, RaftView raft) {
         if (successor != LeaderChoice.NOBODY) {
             healthChoice.onFailedTransfer(now, successor);
             LOGGER.info("node {} did not take over leadership", successor);
@@ -180,7 +181,7 @@ public final class LeaderPlacement {
     }
 
     /** A pause that is too short to make a follower unfit would still cost it the leadership. */
-    private void distrustSilentVoters(long now, Raft raft) {
+    private void distrustSilentVoters(long now, RaftView raft) {
         for (int voter : ids) {
             if (monitor.silenceNanos(now, voter) > raft.leaderSilenceNanosMax()) {
                 choice.restartSettleTime(voter);
@@ -205,7 +206,7 @@ public final class LeaderPlacement {
         return new Input.Transfer(Input.NO_TICKET, successor, Long.MAX_VALUE, cause);
     }
 
-    private Move chooseByHealth(long now, Raft raft, Rivals rivals) {
+    private Move chooseByHealth(long now, RaftView raft, Rivals rivals) {
         ClusterHealth health = rivals.health();
         if (!health.voters().equals(ids)) {
             healthChoice.pause();
@@ -247,7 +248,7 @@ public final class LeaderPlacement {
     }
 
     /** Whether each other voter could take over now. */
-    private SortedMap<Integer, Boolean> fitFollowers(Raft raft) {
+    private SortedMap<Integer, Boolean> fitFollowers(RaftView raft) {
         SortedMap<Integer, Boolean> fit = new TreeMap<>();
         for (Successor each : raft.successors()) {
             fit.put(each.node(), each.isFit() && each.matchIndex() >= evaluatedCommitIndex);
@@ -255,7 +256,7 @@ public final class LeaderPlacement {
         return fit;
     }
 
-    private Move chooseByRankOrLatency(long now, Raft raft, Rivals rivals) {
+    private Move chooseByRankOrLatency(long now, RaftView raft, Rivals rivals) {
         SortedMap<Integer, Candidate> candidates = evaluate(now, raft);
         Candidate present = candidates.remove(raft.leader());
         // No candidate is faster than a leader whose latency is unknown.
@@ -280,7 +281,7 @@ public final class LeaderPlacement {
     }
 
     /** Publishes the forecast, and returns each voter as a candidate. */
-    private SortedMap<Integer, Candidate> evaluate(long now, Raft raft) {
+    private SortedMap<Integer, Candidate> evaluate(long now, RaftView raft) {
         SortedMap<Integer, Boolean> fit = fitFollowers(raft);
         fit.put(raft.leader(), true);
         evaluatedAtNanos = now;

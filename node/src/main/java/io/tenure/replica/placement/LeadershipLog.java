@@ -1,6 +1,7 @@
 package io.tenure.replica.placement;
 
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -19,7 +20,7 @@ final class LeadershipLog {
     private long lastLeaderNanos;
 
     /** Logs a change of leader, or a long time without one. Call it once in each turn. */
-    void turn(long now, Raft raft) {
+    void turn(long now, RaftView raft) {
         warnIfLeaderless(now, raft);
         if (raft.leader() == leader && (raft.currentTerm() == term || leader == Raft.NO_LEADER)) {
             return;
@@ -37,7 +38,7 @@ final class LeadershipLog {
         term = raft.currentTerm();
     }
 
-    private void warnIfLeaderless(long now, Raft raft) {
+    private void warnIfLeaderless(long now, RaftView raft) {
         if (!hasStarted || raft.leader() != Raft.NO_LEADER) {
             hasStarted = true;
             hasWarned = false;

@@ -9,6 +9,7 @@ import io.tenure.raft.Event;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.raft.TransferCause;
 import io.tenure.raft.lease.Lease;
@@ -33,7 +34,7 @@ public final class LeadershipRecorder {
     /** If a leader's process exits this soon after its leadership ended, the end is attributed to a shutdown. */
     private static final long STOP_MILLIS_MAX = 3_000;
 
-    private final Raft raft;
+    private final RaftView raft;
     private final int self;
     private final long startNanos;
     private final Consumer<LeadershipHistory> publish;
@@ -62,7 +63,7 @@ public final class LeadershipRecorder {
     private boolean hasChanged;
 
     /** {@code publish} gets the history now and after each change. */
-    public LeadershipRecorder(Raft raft, int self, long now, Consumer<LeadershipHistory> publish) {
+    public LeadershipRecorder(RaftView raft, int self, long now, Consumer<LeadershipHistory> publish) {
         this.raft = raft;
         this.self = self;
         this.publish = publish;

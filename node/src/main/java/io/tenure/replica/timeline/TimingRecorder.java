@@ -2,6 +2,7 @@ package io.tenure.replica.timeline;
 
 import io.tenure.protocol.proto.TimingRecord;
 import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
 import io.tenure.raft.TimingInForce;
@@ -17,7 +18,7 @@ final class TimingRecorder {
 
     private static final int RECORDS_MAX = 16;
 
-    private final Raft raft;
+    private final RaftView raft;
     private final int self;
     private final List<TimingRecord> records = new ArrayList<>();
     private long loggedLeaseMillis;
@@ -25,7 +26,7 @@ final class TimingRecorder {
     /** The lease of the last known leader. What a node chooses while it knows none affects no other node. */
     private long ledLeaseMillis;
 
-    TimingRecorder(Raft raft, int self) {
+    TimingRecorder(RaftView raft, int self) {
         this.raft = raft;
         this.self = self;
         ledLeaseMillis = raft.timing().leaseMillis();

@@ -6,7 +6,7 @@ import io.tenure.protocol.proto.UserRecord;
 import io.tenure.protocol.proto.UsersReply;
 import io.tenure.protocol.proto.UsersRequest;
 import io.tenure.raft.Input;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.members.FormatConversion;
 import io.tenure.security.User;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * revocation. Confined to the Raft agent's thread.
  */
 public final class UserRequests {
-    private final Raft raft;
+    private final RaftView raft;
     private final UserLines lines;
     private final FormatConversion conversion;
     private final Clock clock;
@@ -34,7 +34,7 @@ public final class UserRequests {
      * {@code dialsTls} says whether this node connects to peers with TLS. If not, all requests are refused, to keep
      * token hashes secret.
      */
-    public UserRequests(Raft raft, UserLines lines, FormatConversion conversion, Clock clock, boolean dialsTls) {
+    public UserRequests(RaftView raft, UserLines lines, FormatConversion conversion, Clock clock, boolean dialsTls) {
         this.raft = raft;
         this.lines = lines;
         this.conversion = conversion;

@@ -16,7 +16,7 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Outcome;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.stage.Stage;
 import io.tenure.stage.TurnBudget;
@@ -44,7 +44,7 @@ final class LargeDeletion {
     /** After this long, the client learns that the outcome is open, so that it retries instead of timing out. */
     private static final long RESPONSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final Raft raft;
+    private final RaftView raft;
     private final StateMachine store;
     private final Proposals proposals;
     private final PendingRequests pending;

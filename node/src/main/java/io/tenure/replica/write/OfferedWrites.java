@@ -4,7 +4,7 @@ import io.tenure.model.request.KeyInterval;
 import io.tenure.model.request.Query;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.raft.Entry;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.lease.OfferedKeys;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyHash;
@@ -46,7 +46,7 @@ final class OfferedWrites {
         }
     }
 
-    private final Raft raft;
+    private final RaftView raft;
     private final TurnBudget budget;
     private final LineParser parser = new LineParser();
 
@@ -56,7 +56,7 @@ final class OfferedWrites {
     private long parsedIndex;
     private long term;
 
-    OfferedWrites(Raft raft, TurnBudget budget) {
+    OfferedWrites(RaftView raft, TurnBudget budget) {
         this.raft = raft;
         this.budget = budget;
     }

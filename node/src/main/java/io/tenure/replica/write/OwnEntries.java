@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.raft.Input;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.storage.entry.Change;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.Operation;
@@ -17,10 +17,10 @@ final class OwnEntries {
 
     private static final int KEY_BYTES_MAX = 64 << 10;
 
-    private final Raft raft;
+    private final RaftView raft;
     private final Proposals proposals;
 
-    OwnEntries(Raft raft, Proposals proposals) {
+    OwnEntries(RaftView raft, Proposals proposals) {
         this.raft = raft;
         this.proposals = proposals;
     }

@@ -9,7 +9,7 @@ import io.tenure.model.request.TxnResult;
 import io.tenure.protocol.Limits;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.stage.SharedBudget;
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ public final class PendingRequests {
 
     private static final long RESULT_STEP_BYTES = 64;
 
-    private final Raft raft;
+    private final RaftView raft;
     private final Consumer<Response> responses;
     private final Long2ObjectHashMap<PendingRequest> byTicket = new Long2ObjectHashMap<>();
     private final SessionIssuer issuer;
@@ -36,7 +36,7 @@ public final class PendingRequests {
     private int newSessions;
 
     /** {@code responses} receives the responses that need not wait for the applier. */
-    public PendingRequests(Raft raft, SessionIssuer issuer, Consumer<Response> responses) {
+    public PendingRequests(RaftView raft, SessionIssuer issuer, Consumer<Response> responses) {
         this.issuer = issuer;
         this.raft = raft;
         this.responses = responses;

@@ -9,7 +9,7 @@ import io.tenure.raft.EntryRange;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Outcome;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.Change;
 import io.tenure.storage.entry.KeyValue;
@@ -41,7 +41,7 @@ final class Proposals {
     /** Limits {@link #keyHashes}, because a hash set that has grown once is slow to clear from then on. */
     private static final int KEYS_MAX = 256;
 
-    private final Raft raft;
+    private final RaftView raft;
     private final StateMachine store;
     private final SessionTable sessions;
     private final WriteHasher hasher = new WriteHasher();

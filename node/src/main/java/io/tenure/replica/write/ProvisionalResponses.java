@@ -4,7 +4,7 @@ import io.tenure.model.request.Response;
 import io.tenure.model.request.TicketBits;
 import io.tenure.model.request.TxnResult;
 import io.tenure.raft.Input;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
 
@@ -19,11 +19,11 @@ final class ProvisionalResponses {
      */
     private static final int RESULT_BYTES_MAX = 64 << 10;
 
-    private final Raft raft;
+    private final RaftView raft;
     private final Consumer<Input> step;
     private final PendingRequests pending;
 
-    ProvisionalResponses(Raft raft, Consumer<Input> step, PendingRequests pending) {
+    ProvisionalResponses(RaftView raft, Consumer<Input> step, PendingRequests pending) {
         this.raft = raft;
         this.step = step;
         this.pending = pending;

@@ -5,7 +5,7 @@ import io.tenure.kv.store.StateMachine;
 import io.tenure.kv.txn.PendingState;
 import io.tenure.kv.txn.RenewalNotes;
 import io.tenure.protocol.Limits;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.replica.members.FormatConversion;
 import io.tenure.stage.Clock;
 import io.tenure.storage.entry.Change;
@@ -27,7 +27,7 @@ final class Settling {
 
     private static final long REFUSED_PAUSE_MILLIS = 100;
 
-    private final Raft raft;
+    private final RaftView raft;
     private final StateMachine store;
     private final FormatConversion conversion;
     private final RenewalNotes notes;

@@ -28,7 +28,7 @@ final class ExpiryTest {
         Raft raft = new Raft(settings.toParameters(), empty, LineEncoder.FOR_CORE, new SplittableRandom(1), 0);
         AtomicLong clock = new AtomicLong();
         Expiry expiry = new Expiry(
-                new ReplicaState(raft, new StateMachine(), null, null, null, null, LeaseEnding.KEY_BYTES_MAX),
+                new ReplicaState(raft.view(), new StateMachine(), null, null, null, null, LeaseEnding.KEY_BYTES_MAX),
                 0,
                 clock::get,
                 null,
@@ -37,6 +37,6 @@ final class ExpiryTest {
         expiry.beginTurn(clock.get());
         clock.addAndGet(500_000_000);
 
-        assertThat(expiry.arrivalMillis()).isGreaterThan(raft.timeMillis() + 500);
+        assertThat(expiry.arrivalMillis()).isGreaterThan(raft.view().timeMillis() + 500);
     }
 }

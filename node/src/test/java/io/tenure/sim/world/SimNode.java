@@ -6,7 +6,7 @@ import io.tenure.kv.store.StateMachine;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.Parameters;
-import io.tenure.raft.Raft;
+import io.tenure.raft.RaftView;
 import io.tenure.raft.lease.Lease;
 import io.tenure.sim.invariants.LogMirror;
 import io.tenure.sim.invariants.Roster;
@@ -87,7 +87,7 @@ public final class SimNode {
     MemoryBounds memory = MemoryBounds.NONE;
 
     /** Null while no process runs. */
-    public Raft raft;
+    public RaftView raft;
     /** The lease that the running process has published to its readers. */
     public Supplier<Lease> lease;
 
