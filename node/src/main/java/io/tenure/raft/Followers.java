@@ -91,4 +91,41 @@ final class Followers {
         match[configuration.slotOf(node.self())] = node.durability.durableIndex();
         return configuration.quorum().reached(match);
     }
+
+    /**
+     * Returns the lowest index that a reachable follower has not acknowledged, or {@link Long#MAX_VALUE}. Skips
+     * snapshot receivers.
+     */
+    long neededFrom() {
+        long needed = Long.MAX_VALUE;
+        for (Progress follower : all) {
+            if (follower.isReachable() && follower.sending() == null) {
+                needed = Math.min(needed, follower.matchIndex() + 1);
+            }
+        }
+        return needed;
+    }
+
+    /** Tells each follower's replication state that the entries up to {@code base} have been compacted. */
+    void onCompacted(long base) {
+        for (Progress follower : all) {
+            follower.onCompacted(base);
+        }
+    }
+
+    void onLinkLost(int peer) {
+        Progress follower = of(peer);
+        if (follower != null) {
+            follower.onLinkLost();
+            node.memory.onLinkLost(peer);
+        }
+    }
+
+    void onLinkUp(int peer) {
+        Progress follower = of(peer);
+        if (follower != null) {
+            follower.coldUntilNanos = node.now + LeadershipTransfer.COLD_NANOS;
+            follower.onReachable();
+        }
+    }
 }

@@ -148,7 +148,7 @@ final class LeadershipTransfer {
         if (transfer == null || transfer.isTimeoutNowSent || node.commitIndex() < node.log.lastIndex()) {
             return;
         }
-        Progress successor = leader.progressOf(transfer.target);
+        Progress successor = leader.followers.of(transfer.target);
         if (successor.matchIndex() == node.log.lastIndex()) {
             transfer.isTimeoutNowSent = true;
             if (node.isStopping) {
@@ -161,7 +161,7 @@ final class LeadershipTransfer {
     /** Returns the followers that the configuration allows to lead. */
     List<Successor> successors(Leader leader) {
         List<Successor> successors = new ArrayList<>();
-        for (Progress each : leader.followers()) {
+        for (Progress each : leader.followers.all()) {
             if (mayLead(each)) {
                 successors.add(new Successor(each.peer, isFit(each, leader), each.matchIndex()));
             }
@@ -175,7 +175,7 @@ final class LeadershipTransfer {
             return Outcome.TRANSFER_IN_PROGRESS;
         }
         boolean any = request.target() == Input.Transfer.ANY;
-        Progress successor = any ? bestOf(leader) : leader.progressOf(request.target());
+        Progress successor = any ? bestOf(leader) : leader.followers.of(request.target());
         Outcome refusal = refusalFor(successor, leader);
         if (refusal == null) {
             // A leader that stops cannot resume. Giving up would start an election against its own successor.
@@ -204,7 +204,7 @@ final class LeadershipTransfer {
      */
     private Progress bestOf(Leader leader) {
         Progress best = null;
-        for (Progress each : leader.followers()) {
+        for (Progress each : leader.followers.all()) {
             if (mayLead(each) && (best == null || isBetter(each, best, leader))) {
                 best = each;
             }

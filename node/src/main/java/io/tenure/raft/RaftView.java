@@ -87,7 +87,7 @@ public final class RaftView {
 
     /** Returns the ID of the follower whose read lease delayed a commit in the last turn; negative if none did. */
     public int awaitedHolder() {
-        return raft.role instanceof Leader leader ? leader.awaitedHolder() : ReadGrants.NOBODY;
+        return raft.role instanceof Leader leader ? leader.holders.grants().awaited() : ReadGrants.NOBODY;
     }
 
     /** Returns an upper bound of the length of this node's lease promises that may still be valid. */
@@ -140,7 +140,7 @@ public final class RaftView {
 
     /** A member of {@link #configuration}, as this leader sees it. */
     public MemberHealth healthOf(int member) {
-        return raft.leading().healthOf(member);
+        return MemberHealth.of(node, raft.leading(), member);
     }
 
     /** Whether this node could found a cluster, but waits for {@link Input.Init}. */
@@ -171,14 +171,14 @@ public final class RaftView {
 
     /** Whether this node leads, and would allow early commit on an {@link Input.Offer} now. */
     public boolean mayOffer() {
-        return raft.role instanceof Leader leader && leader.offers().areAllowed();
+        return raft.role instanceof Leader leader && leader.offers.areAllowed();
     }
 
     /**
      * Returns the keys of the entries that this leader has offered for early commit; none if this node does not lead.
      */
     public OfferedKeys offeredKeys() {
-        return raft.role instanceof Leader leader ? leader.offers().keys() : OfferedKeys.NONE;
+        return raft.role instanceof Leader leader ? leader.offers.keys() : OfferedKeys.NONE;
     }
 
     /** Returns the counters of early commit. Any thread may call this. */
@@ -190,17 +190,17 @@ public final class RaftView {
 
     /** Whether this node leads, and refuses writes because it is full or reaches too few voters that are not. */
     public boolean refusesWrites() {
-        return raft.role instanceof Leader leader && leader.disks().refuseWrites();
+        return raft.role instanceof Leader leader && leader.disks.refuseWrites();
     }
 
     /** Whether this node leads, and disks have space for deletions only. */
     public boolean takesOnlyDeletions() {
-        return raft.role instanceof Leader leader && leader.takesOnlyDeletions();
+        return raft.role instanceof Leader leader && leader.disks.areScarce();
     }
 
     /** Returns the voters with full disks that this leader's NO-OP or latest administrative entry waits for. */
     public List<Integer> awaitedFullVoters() {
-        return raft.leading().disks().awaitedVoters();
+        return raft.leading().disks.awaitedVoters();
     }
 
     /** Returns the memory use and its limit: the smallest of all voters on a leader, and this node's own otherwise. */

@@ -25,7 +25,7 @@ final class Reconfiguration {
             throw new IllegalArgumentException(next + " is more than one step away from " + node.configuration());
         }
         for (int learner : next.idsOf(member -> member.role() == Member.Role.INCOMING)) {
-            Obstacle.Kind kind = obstacleToPromotion(leader.progressOf(learner));
+            Obstacle.Kind kind = obstacleToPromotion(leader.followers.of(learner));
             if (kind != null) {
                 return Obstacle.of(kind, learner);
             }
@@ -41,7 +41,7 @@ final class Reconfiguration {
      * already, the change only has to be able to commit, so that larger machines can take over.
      */
     private Obstacle obstacleOfFullVoters(Configuration next) {
-        FullDisks disks = leader.disks();
+        FullDisks disks = leader.disks;
         IntPredicate hasRoom = member -> !disks.isFull(member);
         boolean acceptsWrites =
                 node.configuration().isQuorum(hasRoom.and(member -> counts(member, node.configuration())));
@@ -83,7 +83,7 @@ final class Reconfiguration {
      * lagging or rejoining.
      */
     private boolean counts(int member, Configuration next) {
-        Progress follower = leader.progressOf(member);
+        Progress follower = leader.followers.of(member);
         return member == node.self()
                 || (leader.hasRecentPromiseFrom(follower) && !(next.isJoint() && follower.isLagging()));
     }

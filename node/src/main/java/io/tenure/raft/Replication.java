@@ -2,20 +2,20 @@ package io.tenure.raft;
 
 import io.tenure.raft.lease.LeaderLease;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
-/** Sends entries, snapshot chunks and heartbeats to each follower, as its {@link Progress} allows. */
+/**
+ * Sends entries, snapshot chunks and heartbeats to each follower, as its {@link Progress} allows, and learns from the
+ * replies how far its log matches (paper, 5.3 and 7).
+ */
 final class Replication {
     /** A probe is repeated with every heartbeat until it is answered, so a large one would flood a slow link. */
     private static final int PROBE_BYTES_MAX = 4 << 10;
 
     private final NodeState node;
     private final Parameters parameters;
+    private final Followers followers;
     private final LeaderLease lease;
-    private final ReadHolders holders;
-    private final Offers offers;
-    private final FullDisks disks;
-    private final BooleanSupplier isCommitIndexCurrent;
+    private final Leader leader;
 
     private boolean asksForPromises;
 
@@ -25,29 +25,21 @@ final class Replication {
     private long lastEntriesFrom;
     private long lastEntriesLogEnd;
 
-    /**
-     * {@code isCommitIndexCurrent} returns whether the commit index is known to cover every write that any client has
-     * seen.
-     */
-    Replication(
-            NodeState node,
-            LeaderLease lease,
-            ReadHolders holders,
-            Offers offers,
-            FullDisks disks,
-            BooleanSupplier isCommitIndexCurrent) {
-        this.disks = disks;
-        this.holders = holders;
-        this.offers = offers;
-        this.isCommitIndexCurrent = isCommitIndexCurrent;
+    Replication(NodeState node, Leader leader) {
         this.node = node;
         this.parameters = node.parameters;
-        this.lease = lease;
+        this.leader = leader;
+        this.followers = leader.followers;
+        this.lease = leader.lease;
     }
 
     /** Makes every later message request a lease promise. Called when the term's NO-OP is appended. */
     void askForPromises() {
         asksForPromises = true;
+    }
+
+    boolean asksForPromises() {
+        return asksForPromises && !lease.isSuspended();
     }
 
     /** Sends the follower entries if it can, and otherwise a heartbeat. */
@@ -57,8 +49,59 @@ final class Replication {
         }
     }
 
+    void onReply(Progress follower, Message.AppendEntryReply reply) {
+        if (follower.resetIfEntriesLost(reply)) {
+            node.event(Event.Kind.FOLLOWER_LOST_ENTRIES, follower.peer, node.term());
+        }
+        follower.onState(node.now, reply);
+        node.memory.onLimitReported(follower.peer, reply.capacity().dataBytesMax());
+        if (reply.success()) {
+            long last = node.log.lastIndex();
+            follower.onSuccess(
+                    Math.min(reply.matchIndex(), last), Math.min(reply.receivedIndex(), last), lease.lastSeq());
+            if (!node.configuration().isVoter(follower.peer)) {
+                follower.measureLag(node.now, last);
+            }
+        } else if (reply.seq() > 0) {
+            onReject(follower, reply.hint());
+        }
+        recoverFromFullMemory(follower, reply.capacity().outOfMemory());
+    }
+
+    private void onReject(Progress follower, EntryId hint) {
+        EntryId base = node.log.base();
+        if (follower.sending() != null) {
+            return;
+        }
+        if (hint.index() < base.index() && follower.matchIndex() < base.index()) {
+            follower.sendSnapshot(new SnapshotSending(parameters, node.timing(), node.now, 0));
+        } else {
+            follower.onReject(node.log.lastAtOrBelow(hint.index(), hint.term()).index());
+        }
+    }
+
+    void onReply(Progress follower, Message.InstallSnapshotReply reply) {
+        if (follower.sending() == null) {
+            return;
+        }
+        if (reply.installed()) {
+            follower.onInstalled(Math.min(reply.last().index(), node.log.lastIndex()));
+        } else if (reply.wantedOffset() >= 0) {
+            follower.sending().onWanted(node.now, reply.last(), reply.wantedOffset());
+        }
+    }
+
+    /**
+     * Returns the IDs of the followers whose main connection is congested, and which therefore get extra heartbeats
+     * (pulses).
+     */
+    List<Integer> congestedFollowers() {
+        return node.configuration()
+                .idsOf(member -> member.id() != node.self() && isCongested(followers.of(member.id())));
+    }
+
     /** Whether the follower's replies on the main connection are more than a third of a lease behind. */
-    boolean isCongested(Progress follower) {
+    private boolean isCongested(Progress follower) {
         return follower.isOverdueSince(node.now - node.timing().leaseMillis() * Timing.NANOS_PER_MILLI / 3);
     }
 
@@ -71,14 +114,24 @@ final class Replication {
         }
     }
 
-    void onFetched(Progress follower, long firstIndex, List<Entry> entries) {
+    /** Sends a lagging follower the entries that were read from disk for it. */
+    void onFetched(int peer, long firstIndex, List<Entry> entries) {
+        Progress follower = followers.of(peer);
         List<Entry> held = heldOf(firstIndex, entries);
-        if (follower.onFetched(firstIndex, !held.isEmpty())) {
+        if (follower != null && follower.onFetched(firstIndex, !held.isEmpty())) {
             send(follower, limitIfProbing(follower, held));
         }
     }
 
-    void send(Progress follower, SnapshotChunk chunk) {
+    /** Sends a snapshot chunk that has been read from disk. */
+    void onSnapshotFetched(int peer, SnapshotChunk chunk) {
+        Progress follower = followers.of(peer);
+        if (follower != null && follower.sending() != null && follower.sending().onFetched(node.now, chunk)) {
+            sendChunk(follower, chunk);
+        }
+    }
+
+    private void sendChunk(Progress follower, SnapshotChunk chunk) {
         long leaseMillis = askedLeaseMillis();
         node.send(
                 follower.peer,
@@ -141,7 +194,7 @@ final class Replication {
             return false;
         }
         Entry next = node.log.entry(first);
-        List<Entry> entries = next.usesDiskReserve() ? List.of(next) : disks.takeWritesForReserve(follower);
+        List<Entry> entries = next.usesDiskReserve() ? List.of(next) : leader.disks.takeWritesForReserve(follower);
         if (entries.isEmpty()) {
             return false;
         }
@@ -189,18 +242,18 @@ final class Replication {
      */
     private Message.Echo echoFor(Progress follower, long lastIndex) {
         follower.receivedStamps.confirmBy(lease, node.now);
-        if (follower.receivedStamps.echoable() == 0 || !isCommitIndexCurrent.getAsBoolean()) {
+        if (follower.receivedStamps.echoable() == 0 || !leader.isCommitIndexCurrent()) {
             return null;
         }
-        boolean grants = lastIndex == node.log.lastIndex() && holders.grant(follower);
-        return new Message.Echo(follower.receivedStamps.echoable(), offers.committedOrOffered(), grants);
+        boolean grants = lastIndex == node.log.lastIndex() && leader.holders.grant(follower);
+        return new Message.Echo(follower.receivedStamps.echoable(), leader.offers.committedOrOffered(), grants);
     }
 
     /**
      * Returns the lease length to request: 0 before the term's NO-OP, and after the lease was given up for a transfer.
      */
     private long askedLeaseMillis() {
-        return asksForPromises && !lease.isSuspended() ? node.timing().leaseMillis() : 0;
+        return asksForPromises() ? node.timing().leaseMillis() : 0;
     }
 
     /** Returns the index before the follower's next entry, or the log's base if that index has been compacted. */
@@ -221,5 +274,19 @@ final class Replication {
             count++;
         }
         return entries.subList(0, count);
+    }
+
+    /**
+     * Recovers a follower that is out of memory. Such a follower accepts no writes, because they might add data. So
+     * once the leader's data has shrunk enough to fit, the follower is sent a snapshot.
+     */
+    private void recoverFromFullMemory(Progress follower, boolean outOfMemory) {
+        boolean isSending = follower.sending() != null && follower.sending().freesMemory();
+        long index = node.commitIndexForFollowers();
+        if (isSending && !outOfMemory) {
+            follower.onInstalled(node.log.lastIndex()); // This only probes. The match index may still be 0.
+        } else if (outOfMemory && !isSending && follower.matchIndex() < index && node.memory.fitsInto(follower.peer)) {
+            follower.sendSnapshot(new SnapshotSending(parameters, node.timing(), node.now, index));
+        }
     }
 }

@@ -30,7 +30,7 @@ enum Treatment {
         leftOutOfFastFailover().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
-                "Leader.firstLeaseDueNanos",
+                "StepDownRules.firstLeaseDueNanos",
                 "LeadershipTransfer.retryAtNanos",
                 "Transfer.deadlineNanos",
                 "LeaderLease.ackEndNanos",
@@ -44,7 +44,7 @@ enum Treatment {
         }
         for (String name : List.of(
                 "Voter.lastHeardNanos",
-                "Leader.askedSinceNanos",
+                "StepDownRules.askedSinceNanos",
                 "Progress.addedNanos",
                 "Progress.answeredNanos",
                 "Progress.goalNanos",
@@ -85,7 +85,7 @@ enum Treatment {
 
     /** Every scope has a fixed timing. */
     private static List<String> leftOutOfTiming() {
-        return List.of("NodeState.timingChoice", "QuickElection.timing", "Leader.earlierTimingUntilNanos");
+        return List.of("NodeState.timingChoice", "QuickElection.timing", "StepDownRules.earlierTimingUntilNanos");
     }
 
     private static List<String> leftOut() {
@@ -101,7 +101,10 @@ enum Treatment {
                 "NodeState.truncatedFrom",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
-                "Replication.isCommitIndexCurrent",
+                "Leader.readRequests", // has no state
+                "StepDownRules.node",
+                "StepDownRules.leader",
+                "StepDownRules.lease",
                 "NodeState.entries",
                 "ConfigurationLog.log", // duplicates a field of NodeState
                 "ConfigurationLog.view", // derived from the rest
@@ -127,10 +130,10 @@ enum Treatment {
                 "Candidate.sinceNanos", // for fast failover only
                 "Leader.node",
                 "Leader.parameters",
-                "Leader.diskCheckDueNanos",
+                "StepDownRules.diskCheckDueNanos",
                 "Leader.replication", // duplicates state of the leader
                 "Leader.disks",
-                "Leader.commitWatchdog", // only steps down, which may happen at any time
+                "StepDownRules.commitWatchdog", // only steps down, which may happen at any time
                 "Progress.reportedNanos", // this and the next two matter only to the watchdog
                 "Progress.arrivedBytes",
                 "Progress.hasAdvanced",
@@ -193,6 +196,10 @@ enum Treatment {
 
     /** No scope has fast failover. */
     private static List<String> leftOutOfFastFailover() {
-        return List.of("Raft.lostTerms", "Follower.suspectsEarly", "Leader.patientUntilNanos", "Leader.awaitedVoters");
+        return List.of(
+                "Raft.lostTerms",
+                "Follower.suspectsEarly",
+                "StepDownRules.patientUntilNanos",
+                "StepDownRules.awaitedVoters");
     }
 }
