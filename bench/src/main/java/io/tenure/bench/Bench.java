@@ -10,7 +10,6 @@ import io.tenure.bench.fault.members.MembershipCommand;
 import io.tenure.bench.fault.scenarios.ScenariosCommand;
 import io.tenure.bench.fault.security.SecurityCommand;
 import io.tenure.bench.fault.transactions.TransactionsCommand;
-import io.tenure.bench.measure.baseline.EchoCommand;
 import io.tenure.bench.measure.bigdata.BigDataCommand;
 import io.tenure.bench.measure.builds.CompareBuildsCommand;
 import io.tenure.bench.measure.etcd.CompareEtcdCommand;
@@ -54,7 +53,6 @@ import picocli.CommandLine.Spec;
             BigDataCommand.class,
             ScenariosCommand.class,
             StallsCommand.class,
-            EchoCommand.class,
             CompareBuildsCommand.class,
             CompareEtcdCommand.class,
             WideCommand.class,
@@ -94,7 +92,6 @@ public final class Bench implements Runnable {
               compare-etcd        Compare Tenure's etcd port with etcd.
               wide                Compare the CPU time of every feature with etcd's.
               compare-builds      Compare this build with a baseline build.
-              echo                Run a server that stores nothing, as a baseline.
 
             Run 'bench.jar COMMAND --help' for the options of a command.
             """;

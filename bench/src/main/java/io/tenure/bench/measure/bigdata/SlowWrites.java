@@ -2,7 +2,6 @@ package io.tenure.bench.measure.bigdata;
 
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ThreadState;
-import io.tenure.bench.measure.baseline.FsyncBaseline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -29,6 +28,9 @@ import java.util.concurrent.atomic.LongAccumulator;
  * machine stalled. Thread-safe.
  */
 final class SlowWrites implements AutoCloseable {
+    /** The approximate size in logs.txt and logs.idx of a SET with a 16-byte key and a 100-byte value. */
+    private static final int RECORD_BYTES = 192;
+
     private static final Duration SLOW_WRITE = Duration.ofMillis(250);
     private static final Duration STEP = Duration.ofMillis(20);
 
@@ -110,7 +112,7 @@ final class SlowWrites implements AutoCloseable {
                 path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
             while (!stopping) {
                 long from = System.nanoTime();
-                file.write(ByteBuffer.allocate(FsyncBaseline.RECORD_BYTES));
+                file.write(ByteBuffer.allocate(RECORD_BYTES));
                 file.force(false);
                 synced(from, System.nanoTime());
                 Await.pause(STEP);
