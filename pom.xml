@@ -747,7 +747,8 @@
                 <configuration>
                   <skip>${maven.main.skip}</skip>
                   <target>
-                    <mkdir dir="${project.build.directory}"/>
+                    <!-- A module without main classes needs it too, or -Xlint reports a bad class path. -->
+                    <mkdir dir="${project.build.outputDirectory}"/>
                     <delete dir="${project.build.directory}" includes="*classes/**/*.class,generated-sources/annotations/**"/>
                   </target>
                 </configuration>
