@@ -853,7 +853,7 @@
         <excluded.tags/>
       </properties>
     </profile>
-    <!-- The systems that bench/compare.sh runs beside Tenure; never part of the default build. -->
+    <!-- Aeron Cluster, which bench/compare.sh runs beside Tenure; never part of the default build. -->
     <profile>
       <id>peers</id>
       <modules>

@@ -1,65 +1,84 @@
 #!/usr/bin/env bash
-# Compares Tenure with etcd, SOFAJRaft, Aeron Cluster, Apache Ratis and ZooKeeper. Each runs three nodes on this
-# machine, with the same loads and with fsync, in interleaved rounds. The report is written as Markdown, JSON and PNG.
+# Compares Tenure with another build, etcd or Aeron Cluster. It builds or fetches the systems, and starts
+# `bench.jar compare`.
 #
-#   bench/compare.sh [--rounds N] [--seconds S] [--systems A,B,...] [--workloads A,B,...] [--before FILE] [--out DIR]
-#                    [--settle S] [--warmup S] [--kills N] [--no-floors]
-#                    [--preload N] [--data DIR] [--node-disks DIR,DIR,DIR]
-#   bench/compare.sh --curve load       plots latency against the offered load; --curve warmup plots a cold start
-#   bench/compare.sh --etcd-api         compares Tenure's etcd port with etcd instead, through one client;
-#                                       --rows A,B,... selects loads, and --jfr profiles the nodes
-#   bench/compare.sh [MODE] --help      lists all options, also of --etcd-api, once bench.jar is built
+#   bench/compare.sh [--etcd-api | --wide] [--systems A,B,...] [--rows A,B,...] [OPTION...]
 #
-# A missing etcd is fetched with apt-get if possible. Maven downloads the other systems. A system that cannot
-# run is skipped, and the report says why.
-# Exit codes: 0 on success; 1 for bad arguments, or if nothing could be measured; 2 if the build or the start failed.
+# Once bench.jar is built, --help explains the rows, the method and all options. The jar of a commit stays in
+# bench/target/builds. A missing etcd or etcdctl is fetched with apt-get if possible.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+me="compare.sh"
 # shellcheck source=deploy/build.sh
 . "$root/deploy/build.sh"
-me="compare.sh"
 # shellcheck source=bench/etcd.sh
 . "$root/bench/etcd.sh"
 
-wants_etcd() { # ARGUMENTS...
-  while [ $# -gt 0 ]; do
-    case "$1" in
-      --help | -h) return 1 ;;
-      --systems) case ",${2:-}," in *,etcd,*) return 0 ;; *) return 1 ;; esac ;;
-      --systems=*) case ",${1#--systems=}," in *,etcd,*) return 0 ;; *) return 1 ;; esac ;;
-    esac
-    shift
-  done
+fail() {
+  echo "$me: $1" >&2
+  exit 2
 }
 
-bench="$root/bench/target/bench.jar"
-peers="$root/bench/peers/target/peers.jar"
-comparison=compare-etcd
-for argument in "$@"; do
-  shift
-  case "$argument" in
-    --etcd-api) comparison=compare-etcd ;;
-    *) set -- "$@" "$argument" ;;
+keep_jar_of() ( # COMMIT
+  jar="$root/bench/target/builds/$1.jar"
+  [ ! -f "$jar" ] || exit 0
+  echo "Building $1." >&2
+  work="$(mktemp -d)" || exit 1
+  trap 'rm -rf "$work"' EXIT
+  build_commit "$1" "$work/checkout" && mkdir -p "${jar%/*}" && mv "$work/checkout/node/target/node.jar" "$jar"
+)
+
+systems=""
+peer=aeron
+only_prints=no
+options=()
+while [ $# -gt 0 ]; do
+  case "$1" in
+    --systems)
+      [ -n "${2:-}" ] || fail "--systems needs a list, such as tenure,etcd"
+      systems="$2"
+      shift
+      ;;
+    --systems=?*) systems="${1#*=}" ;;
+    *) options+=("$1") ;;
   esac
+  case "$1" in
+    --etcd-api | --wide) peer=etcd ;;
+    --list) only_prints=yes ;;
+    --help | -h)
+      only_prints=yes
+      [ -f "$root/bench/target/bench.jar" ] || exec sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
+      ;;
+  esac
+  shift
 done
-help=""
-case " $* " in *" --help "* | *" -h "*) help=1 ;; esac
-if [ -n "$help" ] && [ ! -f "$bench" ]; then
-  sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
-  exit 0
-fi
-if [ -z "$help" ] && [ "$comparison" = compare ] && ! build_if_outdated node bench peers; then
-  echo "compare.sh: the other systems could not be built; building Tenure alone" >&2
-  rm -f "$peers"
-fi
-[ -n "$help" ] || build_if_outdated node bench || exit 2
-if wants_etcd "$@"; then provide_etcd; fi
-if [ -z "$help" ] && [ "$comparison" = compare-etcd ]; then provide etcdctl etcd-client; fi
+
+build_if_outdated kv node bench || fail "the build of this checkout failed"
+resolved=""
+IFS=, read -ra names <<< "${systems:-tenure,$peer}"
+for name in "${names[@]}"; do
+  case "$only_prints,$name" in
+    yes,* | no,tenure) ;;
+    no,aeron) build_if_outdated peers || fail "Aeron Cluster could not be built" ;;
+    no,etcd)
+      provide_etcd
+      if [ "$peer" = etcd ]; then provide etcdctl etcd-client; fi
+      ;;
+    *)
+      if [ ! -d "$name" ]; then
+        commit="$(git -C "$root" rev-parse --quiet --verify --short=12 "$name^{commit}")" ||
+          fail "$name is not tenure, etcd, aeron, a directory or a commit of this repository"
+        keep_jar_of "$commit" || fail "commit $commit could not be built"
+        name="$commit"
+      fi
+      ;;
+  esac
+  resolved="$resolved${resolved:+,}$name"
+done
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
-command -v "$java" > /dev/null || { echo "compare.sh: no java found; a JDK of version 25 or newer is needed" >&2; exit 2; }
-set -- -jar "$bench" "$comparison" "$@"
-# This JVM is then the client, which should leave the cores to the servers.
-if [ "$comparison" = compare-etcd ]; then set -- -XX:+UseSerialGC -Xmn64m "$@"; fi
-exec "$java" "$@"
+command -v "$java" > /dev/null || fail "java was not found; install a JDK of version 25 or newer"
+# This JVM is the client, which should leave the cores to the servers.
+exec "$java" -XX:+UseSerialGC -Xmn64m -jar "$root/bench/target/bench.jar" compare --systems "$resolved" \
+  ${options[@]+"${options[@]}"}

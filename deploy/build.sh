@@ -3,13 +3,12 @@
 # shellcheck shell=bash disable=SC2154
 
 # Runs Maven without tests and linters. Its output goes to standard error, because that of many scripts is a report.
-# A script can set $maven_runner to its own function for running commands.
 run_maven() { # CHECKOUT ARGUMENT...
   if ! command -v mvn > /dev/null; then
     echo "mvn was not found. The build needs Maven 3.10 or later." >&2
     return 1
   fi
-  ${maven_runner:-} mvn -B -q -f "$1/pom.xml" -DskipTests "${@:2}" >&2
+  mvn -B -q -f "$1/pom.xml" -DskipTests "${@:2}" >&2
 }
 
 # Sets $file, $module and $sources for one of the names that build_if_outdated accepts.
@@ -24,7 +23,8 @@ describe_product() { # NAME
     end-to-end) module=client/end-to-end ;;
   esac
   file="$root/$module/target/$1.jar"
-  [[ "$module" != bench* ]] || sources+=(node/harness/{pom.xml,src/main} deploy/jvm.options {bench,"$module"}/{pom.xml,src/main})
+  [ "$module" != bench ] || sources+=(node/harness/{pom.xml,src/main} deploy/jvm.options bench/{pom.xml,src/main})
+  [ "$1" != peers ] || sources=(pom.xml bench/peers/{pom.xml,src/main})
   if [ "$1" = tests ] || [ "$1" = end-to-end ]; then
     file="$root/$module/target/test.classpath"
     sources+=(protocol/src/test node/harness/{pom.xml,src/main} node/src/test/{java,resources})

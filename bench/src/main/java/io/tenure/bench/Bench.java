@@ -11,14 +11,12 @@ import io.tenure.bench.fault.scenarios.ScenariosCommand;
 import io.tenure.bench.fault.security.SecurityCommand;
 import io.tenure.bench.fault.transactions.TransactionsCommand;
 import io.tenure.bench.measure.bigdata.BigDataCommand;
-import io.tenure.bench.measure.builds.CompareBuildsCommand;
-import io.tenure.bench.measure.etcd.CompareEtcdCommand;
+import io.tenure.bench.measure.compare.CompareCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
 import io.tenure.bench.measure.geo.GeoReportCommand;
 import io.tenure.bench.measure.load.LoadCommand;
 import io.tenure.bench.measure.stalls.StallsCommand;
-import io.tenure.bench.measure.wide.WideCommand;
 import io.tenure.command.CommandProcess;
 import io.tenure.protocol.TenureVersion;
 import picocli.CommandLine;
@@ -53,9 +51,7 @@ import picocli.CommandLine.Spec;
             BigDataCommand.class,
             ScenariosCommand.class,
             StallsCommand.class,
-            CompareBuildsCommand.class,
-            CompareEtcdCommand.class,
-            WideCommand.class,
+            CompareCommand.class,
             GeoCommand.class,
             GeoClientCommand.class,
             GeoReportCommand.class
@@ -89,9 +85,7 @@ public final class Bench implements Runnable {
               geo-report          Combine the results of all regions into a report.
 
             Compare:
-              compare-etcd        Compare Tenure's etcd port with etcd.
-              wide                Compare the CPU time of every feature with etcd's.
-              compare-builds      Compare this build with a baseline build.
+              compare             Compare Tenure with another build, etcd or Aeron Cluster.
 
             Run 'bench.jar COMMAND --help' for the options of a command.
             """;

@@ -41,7 +41,6 @@ final class BenchTest {
                 "load --key-size -1            | load: key size, value size and rate must not be negative",
                 "load --key-distribution hot   | load: Invalid value for option '--key-distribution': expected one of"
                         + " [UNIFORM, ZIPF] (case-insensitive) but was 'hot'",
-                "compare-etcd --kills 0        | compare-etcd: --rounds and --kills must be at least 1",
                 "geo --local gcp3 --etcd-api --tls | geo: --tls cannot be combined with --etcd-api",
                 "check-history                 | check-history: Missing required parameter: 'FILE'",
                 "failover --times 0            | failover: --times and --keys must be at least 1, --clients 2, --rate and"
@@ -154,16 +153,19 @@ final class BenchTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "no.jar                 | there is no file no.jar",
-                "no.jar --rounds 0      | --rounds, --kills and --seconds must be greater than 0",
-                "no.jar --figures speed | expected one of [LATENCY, READS, WRITES, COST, FAILOVER]",
-                "no.jar --sets 10       | --sets at least 100000",
-                "no.jar --figures ,     | --figures must name at least one"
+                "--systems tenure,absent | there is no build absent",
+                "--systems tenure,tenure | --systems must name each system once",
+                "--systems tenure --slower-max 5 | --slower-max needs two systems",
+                "--wide --systems aeron | aeron cannot be combined with --etcd-api or --wide",
+                "--turns 0 | --turns and --seconds must be greater than 0",
+                "--settle -1 | --settle and --warmup must not be negative",
+                "--rows put | there is no row put",
+                "--only nothing | no row matches"
             })
-    void aBuildComparisonThatCannotRunDoesNotUseTheExitCodeForARegression(String arguments, String message) {
+    void compareExitsWith2IfItCannotRun(String arguments, String message) {
         StringWriter err = new StringWriter();
         CommandLine command = BENCH.setErr(new PrintWriter(err, true));
-        assertThat(command.execute(("compare-builds " + arguments).split(" "))).isEqualTo(2);
+        assertThat(command.execute(("compare " + arguments).split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(message);
     }
 

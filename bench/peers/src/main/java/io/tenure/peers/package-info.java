@@ -1,2 +1,2 @@
-/** Runs the systems that Tenure is compared with. The product does not depend on this package. */
+/** Runs a replicated map on Aeron Cluster, with fsync enabled. The product does not depend on this package. */
 package io.tenure.peers;

@@ -4,8 +4,8 @@ import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.bench.harness.etcd.EtcdCluster;
 import io.tenure.bench.harness.etcd.Requests;
+import io.tenure.bench.harness.load.ClosedLoop;
 import io.tenure.bench.harness.process.Await;
-import io.tenure.bench.measure.etcd.Callers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +20,8 @@ import java.util.stream.IntStream;
 
 /** Many {@link EtcdInstance}s. They end with their cluster. One thread controls them. */
 final class EtcdFleet {
+    private static final int IN_FLIGHT = 64;
+
     private final EtcdCluster cluster;
     private final List<EtcdInstance> instances;
 
@@ -40,9 +42,7 @@ final class EtcdFleet {
 
     private void forEach(List<EtcdInstance> some, Function<EtcdInstance, CompletableFuture<?>> operation)
             throws InterruptedException {
-        try (Callers callers = new Callers(cluster, 0)) {
-            callers.forEach(some.size(), index -> operation.apply(some.get(index)));
-        }
+        ClosedLoop.forEach(some.size(), IN_FLIGHT, cluster.loop(), index -> operation.apply(some.get(index)));
     }
 
     /** Starts the watches, and waits until all are created. */

@@ -4,7 +4,7 @@ import io.tenure.bench.harness.process.ClusterOptions;
 import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.JvmOptions;
 import io.tenure.bench.harness.process.ProcessOptions;
-import io.tenure.bench.measure.builds.TlsCost;
+import io.tenure.bench.measure.compare.TlsCost;
 import io.tenure.client.TenureException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -31,6 +31,7 @@ import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,7 +185,7 @@ public final class EtcdCluster implements AutoCloseable {
     }
 
     /** Runs the {@code etcdctl} on the PATH with all endpoints, and waits until it exits. */
-    public ClusterPlan.CommandResult runEtcdctl(String... arguments) throws IOException, InterruptedException {
+    private ClusterPlan.CommandResult runEtcdctl(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("etcdctl", "--command-timeout=30s"));
         command.add("--endpoints=" + ids().stream().map(this::url).collect(Collectors.joining(",")));
         if (certificates != null) {
@@ -212,6 +213,10 @@ public final class EtcdCluster implements AutoCloseable {
         return addresses;
     }
 
+    public Path directory() {
+        return plan.folder();
+    }
+
     public Store store() {
         return store;
     }
@@ -231,10 +236,6 @@ public final class EtcdCluster implements AutoCloseable {
     /** The {@link System#nanoTime} at which the first process was started. */
     public long startNanos() {
         return startNanos;
-    }
-
-    public Duration cpuTime() {
-        return nodes.stream().map(NodeProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
     }
 
     public EventLoop loop() {

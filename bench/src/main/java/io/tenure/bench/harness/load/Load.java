@@ -12,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -53,7 +52,7 @@ public final class Load {
     private final AtomicReference<Throwable> invalid = new AtomicReference<>();
 
     private final Semaphore permits;
-    private final CountDownLatch activeSlots;
+    private CompletableFuture<Void> closedLoop = CompletableFuture.completedFuture(null);
     private Thread pacer;
     /** The volatile write to {@code stopping} publishes this field. */
     private long stoppedAtNanos;
@@ -93,7 +92,6 @@ public final class Load {
             clients.add(new Client(target, name, new ValueGenerator(name, plan)));
         }
         permits = new Semaphore(plan.outstanding());
-        activeSlots = new CountDownLatch(plan.isOpenLoop() ? 0 : plan.outstanding());
     }
 
     /**
@@ -118,9 +116,7 @@ public final class Load {
             pacer.setDaemon(true);
             pacer.start();
         } else {
-            for (int i = 0; i < plan.outstanding(); i++) {
-                new Slot(clients.get(i % clients.size())).next();
-            }
+            closedLoop = ClosedLoop.run(plan.outstanding(), Runnable::run, () -> !stopping, this::issueFor);
         }
     }
 
@@ -134,7 +130,9 @@ public final class Load {
         stoppedAtNanos = System.nanoTime();
         stopping = true;
         if (!plan.isOpenLoop()) {
-            return activeSlots.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            CountDownLatch ended = new CountDownLatch(1);
+            var _ = closedLoop.thenRun(ended::countDown);
+            return ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
         LockSupport.unpark(pacer);
         pacer.join(Math.min(timeout.toMillis(), CATCHING_UP_MAX.toMillis()));
@@ -225,37 +223,17 @@ public final class Load {
         }
     }
 
-    /** Keeps one operation of a closed loop in flight. */
-    private final class Slot {
-        private final Client client;
-        private final AtomicInteger due = new AtomicInteger();
-
-        Slot(Client client) {
-            this.client = client;
-        }
-
-        /**
-         * Issues the next operation. Operations that complete immediately are handled in a loop, so the stack does not
-         * grow.
-         */
-        void next() {
-            if (due.getAndIncrement() > 0) {
-                return;
+    /** Issues an operation of a closed loop. The future never fails, because this load outlasts failures. */
+    private CompletableFuture<?> issueFor(int caller) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        issue(clients.get(caller % clients.size()), System.nanoTime(), succeeded -> {
+            if (succeeded) {
+                ended.complete(null);
+            } else {
+                later.execute(() -> ended.complete(null));
             }
-            do {
-                if (stopping) {
-                    activeSlots.countDown();
-                } else {
-                    issue(client, System.nanoTime(), succeeded -> {
-                        if (succeeded) {
-                            next();
-                        } else {
-                            later.execute(this::next);
-                        }
-                    });
-                }
-            } while (due.decrementAndGet() > 0);
-        }
+        });
+        return ended;
     }
 
     private void issue(Client client, long intended, Consumer<Boolean> ended) {
@@ -289,7 +267,7 @@ public final class Load {
         });
     }
 
-    /** Sends a write or read. An exception becomes a failed future, so that the calling slot keeps running. */
+    /** Sends a write or read. An exception becomes a failed future, so that its caller keeps running. */
     private CompletableFuture<?> send(Client client, int number, String key, boolean write, String written) {
         Target target = client.target;
         try {

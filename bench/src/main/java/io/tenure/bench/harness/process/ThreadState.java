@@ -48,19 +48,14 @@ public final class ThreadState {
         return nanos;
     }
 
-    /** Returns the CPU time of the living threads of these processes, to the nanosecond. */
-    public static long cpuNanos(List<Long> pids, boolean withCompilers) throws IOException {
-        long nanos = 0;
-        for (long pid : pids) {
-            try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", pid + "/task"))) {
-                for (Path thread : threads) {
-                    if (withCompilers || !read(thread.resolve("comm")).contains(" CompilerThre")) {
-                        nanos += new ThreadState(thread.resolve("stat")).cpuNanos();
-                    }
-                }
-            }
-        }
-        return nanos;
+    /** Returns the thread with this directory, such as {@code /proc/7/task/9}. */
+    public static ThreadState in(Path directory) {
+        return new ThreadState(directory.resolve("stat"));
+    }
+
+    /** Returns whether the thread is one of a JVM's JIT compilers. */
+    public boolean isCompiler() throws IOException {
+        return read(stat.resolveSibling("comm")).contains(" CompilerThre");
     }
 
     /** Returns whether the thread is in uninterruptible sleep, which usually means disk I/O. */

@@ -1,2 +1,0 @@
-/** Runs a replicated map on Aeron Cluster, with fsync enabled. */
-package io.tenure.peers.aeron;
