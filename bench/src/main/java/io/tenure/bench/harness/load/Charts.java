@@ -41,11 +41,7 @@ public final class Charts {
     private static final List<Map.Entry<String, Color>> SYSTEMS = List.of(
             Map.entry("Tenure", BLUE),
             Map.entry("etcd, default timing", new Color(0x8C959F)),
-            Map.entry("etcd", ORANGE),
-            Map.entry("Aeron", new Color(0x6DBE8F)),
-            Map.entry("SOFAJRaft", new Color(0xC7A6D9)),
-            Map.entry("Ratis", new Color(0xB5443C)),
-            Map.entry("ZooKeeper", new Color(0x5C4630)));
+            Map.entry("etcd", ORANGE));
 
     static {
         System.setProperty("java.awt.headless", "true");

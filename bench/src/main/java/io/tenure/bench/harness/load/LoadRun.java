@@ -45,22 +45,14 @@ public final class LoadRun {
      * @throws IllegalStateException if an operation never completes
      */
     public LoadReport run(double warmupSeconds, double seconds) throws IOException, InterruptedException {
-        return run(warmupSeconds, seconds, () -> {}, () -> {});
-    }
-
-    /** Runs the load, and calls back on this thread when the measured window opens and closes. */
-    public LoadReport run(double warmupSeconds, double seconds, Runnable onOpen, Runnable onClose)
-            throws IOException, InterruptedException {
         Consumer<Operation> sink = history == null ? operation -> {} : history::add;
         load = new Load(plan, targets, latencies, sink);
         load.learnRevisions();
         load.start();
         runPhase("warm-up", warmupSeconds);
         latencies.open();
-        onOpen.run();
         List<Double> intervals = runPhase("measuring", seconds);
         latencies.close();
-        onClose.run();
         load.finish();
         latencies.collect();
         if (history != null) {
@@ -75,11 +67,6 @@ public final class LoadRun {
                 intervals,
                 load.errors() + load.notIssued(),
                 load.unknown());
-    }
-
-    /** Returns the finished load, which has the counters of the whole run. */
-    public Load load() {
-        return load;
     }
 
     public List<Latencies.Interval> intervals() {

@@ -11,12 +11,8 @@ public final class Rounded {
 
     private Rounded() {}
 
-    public static BigDecimal number(double value) {
-        return BigDecimal.valueOf(value).round(new MathContext(DIGITS));
-    }
-
     public static String of(double value) {
-        BigDecimal rounded = number(value);
+        BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(DIGITS));
         int decimals = Math.max(0, rounded.scale() + DIGITS - rounded.precision());
         return String.format(Locale.ROOT, "%,." + decimals + "f", rounded);
     }
@@ -29,10 +25,5 @@ public final class Rounded {
         double[] sorted = Arrays.stream(values).sorted().toArray();
         return of(Median.of(values).orElseThrow()) + " (" + of(sorted[0]) + " to " + of(sorted[sorted.length - 1])
                 + ")";
-    }
-
-    /** Returns how many requests a second would saturate a thread that spends the median of these times on each. */
-    public static String ceiling(double... micros) {
-        return micros.length == 0 ? "-" : of(1e6 / Median.of(micros).orElseThrow());
     }
 }

@@ -48,11 +48,6 @@ public class TenureTarget implements Target {
         return new TenureTarget(client, reads);
     }
 
-    /** Connects another client that shares this client's I/O thread. */
-    public TenureTarget connectAnother(String addresses) {
-        return of(client.connectAnother(ClientOptions.of(addresses)), reads);
-    }
-
     @Override
     public CompletableFuture<?> set(String key, String value) {
         return client.setAsync(key, value);

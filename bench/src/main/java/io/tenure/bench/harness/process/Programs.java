@@ -24,12 +24,6 @@ public final class Programs {
         return command;
     }
 
-    /** Returns the command that runs this build's {@code kv}. The list is modifiable. */
-    public static List<String> kv(String... arguments) {
-        Path jar = ownJar().resolve("../../../client/target/kv.jar").normalize();
-        return java(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), jar, arguments);
-    }
-
     /** Returns the command that runs this checkout's {@code bin/kv}, as users do. The list is modifiable. */
     public static List<String> kvLauncher(String... arguments) {
         List<String> command = new ArrayList<>(List.of(arguments));

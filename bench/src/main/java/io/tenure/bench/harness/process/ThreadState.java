@@ -9,9 +9,6 @@ import java.util.Optional;
 
 /** Reads the state of another process's thread from {@code /proc}. Thread-safe. */
 public final class ThreadState {
-    /** The thread of a node that serves all sockets. */
-    public static final String NETWORK = "tenure-network";
-
     private final Path stat;
 
     private ThreadState(Path stat) {

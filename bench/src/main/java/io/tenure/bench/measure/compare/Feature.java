@@ -29,7 +29,7 @@ final class Feature {
     private final String title;
     private final int callerCount;
     private final Map<Port, Step> steps = new EnumMap<>(Port.class);
-    private Step setUp = _ -> {};
+    private Step preparation = _ -> {};
     private Step refill;
 
     Feature(String title, int callerCount) {
@@ -39,7 +39,7 @@ final class Feature {
 
     /** Sets what runs once, before the first step. It is not timed. */
     Feature after(Step step) {
-        setUp = step;
+        preparation = step;
         return this;
     }
 
@@ -71,7 +71,7 @@ final class Feature {
                 .mapToObj(number -> new Caller(shared, number))
                 .toList();
         clients.own(() -> callers.getFirst().delete(shared.prefix, shared.prefix + "~"));
-        setUp.run(callers.getFirst());
+        preparation.run(callers.getFirst());
         return new Traffic() {
             @Override
             public CompletableFuture<?> next(int caller) {

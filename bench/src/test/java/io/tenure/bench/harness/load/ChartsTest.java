@@ -16,18 +16,18 @@ final class ChartsTest {
 
     @Test
     void aSystemKeepsItsColourInAnyChartAndOrder() {
-        XYSeries aeron = line("Aeron Cluster, shared ingress");
+        XYSeries tenure = line("Tenure, TLS");
         XYSeries etcd = line("etcd");
         XYSeries untuned = line("etcd, default timing");
         CategoryChart bars = Charts.bars("");
-        for (String system : List.of("etcd", "etcd, default timing", "Aeron Cluster")) {
+        for (String system : List.of("etcd", "etcd, default timing", "Tenure")) {
             Charts.addSystem(bars, system, List.of("x"), List.of(1.0));
         }
 
         assertThat(bars.getSeriesCollection())
                 .extracting(CategorySeries::getFillColor)
                 .doesNotHaveDuplicates()
-                .containsExactly(etcd.getLineColor(), untuned.getLineColor(), aeron.getLineColor());
+                .containsExactly(etcd.getLineColor(), untuned.getLineColor(), tenure.getLineColor());
     }
 
     @Test

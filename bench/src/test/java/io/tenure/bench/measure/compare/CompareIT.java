@@ -20,6 +20,7 @@ final class CompareIT {
         List<String> command = Programs.java(List.of(), Path.of("target/bench.jar"), "compare", "--out=" + out);
         command.addAll(List.of(
                 "--turns=1", "--seconds=0.02", "--settle=0", "--warmup=0", "--jvm-options=-XX:TieredStopAtLevel=1"));
+        command.add("--setting=profile: geo"); // Its long timeouts prevent elections on a busy machine.
         command.addAll(List.of(arguments));
         CommandResult result = CommandResult.of(command);
         String output = String.join("\n", result.output());
