@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "migrate: moves a cluster to TLS in three rolling restarts, and then changes its CA, under load. No operation may fail, and the history must be linearizable.",
             "cost: measures a plaintext cluster and one with TLS and a token in turns. Bulk writes and lease reads must reach 80 %% of plaintext, and the p50 of a single write may be 15 %% longer.",
             "reconnect: has many clients connect to the leader at once, under light load. The term must not change. Run it on a quiet machine.",
-            "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
+            "The exit code is 1 if a check fails, and migrate and reconnect then keep the data. It is 2 if the command could not run."
         },
         exitCodeOnExecutionException = 2)
 public final class SecurityCommand implements Callable<Integer> {

@@ -42,31 +42,43 @@ public final class ClosedLoop {
         return callers == 0 ? CompletableFuture.completedFuture(null) : loop.ended;
     }
 
-    /** Runs an operation for each number below {@code count}, and waits for all as {@link #await} does. */
+    /** Runs an operation for each number below {@code count}, and waits for all while they make progress. */
     public static void forEach(int count, int inFlight, Executor starter, IntFunction<CompletableFuture<?>> operation)
             throws InterruptedException {
         int callers = Math.min(count, inFlight);
         AtomicInteger unclaimed = new AtomicInteger(count - callers);
         AtomicInteger next = new AtomicInteger();
-        await(
-                run(
-                        callers,
-                        starter,
-                        () -> unclaimed.getAndDecrement() > 0,
-                        _ -> operation.apply(next.getAndIncrement())),
-                Await.TIMEOUT);
+        CompletableFuture<Void> ended = run(
+                callers, starter, () -> unclaimed.getAndDecrement() > 0, _ -> operation.apply(next.getAndIncrement()));
+        int begun = 0;
+        while (!hasEnded(ended, Await.TIMEOUT)) {
+            if (next.get() == begun) {
+                throw missing(Await.TIMEOUT);
+            }
+            begun = next.get();
+        }
     }
 
     /** Waits for the end of a loop. Throws an {@link IllegalStateException} if it fails or the time is up. */
     public static void await(CompletableFuture<?> ended, Duration timeout) throws InterruptedException {
+        if (!hasEnded(ended, timeout)) {
+            throw missing(timeout);
+        }
+    }
+
+    private static boolean hasEnded(CompletableFuture<?> ended, Duration timeout) throws InterruptedException {
         try {
             ended.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
         } catch (ExecutionException e) {
-            Throwable cause = e.getCause();
-            throw cause instanceof IllegalStateException wrong ? wrong : new IllegalStateException(cause);
+            throw e.getCause() instanceof IllegalStateException wrong ? wrong : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new IllegalStateException("a response is missing after " + timeout.toSeconds() + " s", e);
+            return false;
         }
+    }
+
+    private static IllegalStateException missing(Duration timeout) {
+        return new IllegalStateException("a response is missing after " + timeout.toSeconds() + " s");
     }
 
     private final class Caller implements Runnable, BiConsumer<Object, Throwable> {

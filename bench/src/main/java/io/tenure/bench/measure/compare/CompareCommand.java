@@ -52,7 +52,7 @@ public final class CompareCommand implements Callable<Integer> {
               to 150 %% of their size. With --etcd-api, one gRPC client drives all systems.
               With --wide, each feature runs through each of Tenure's interfaces, beside
               the nearest work through etcd's gRPC. Aeron Cluster has only the default
-              rows. --list prints the rows. The three tables take about 6, 20 and 30 minutes.
+              rows. --list prints the rows. A whole table takes 5 to 30 minutes.
 
             Method:
               Each system has three nodes on this machine, syncs every write, and otherwise
@@ -63,6 +63,7 @@ public final class CompareCommand implements Callable<Integer> {
               All systems then keep running, and take turns in alternating order. Every
               turn counts. The report has the median and range of the turns, and of the
               ratios within each turn. Rows of new nodes start a cluster for each turn.
+              A turn's CPU time lasts until the followers have caught up.
               After an error or a wrong response, the system has no figure in that row.
 
             Limits:
@@ -277,13 +278,12 @@ public final class CompareCommand implements Callable<Integer> {
         ClusterPlan plan =
                 new ClusterPlan(NODES, nodeJar(name), directory, name.equals(TENURE) ? settings : List.of(), options);
         return switch (name) {
-            case ETCD -> Contender.etcd(plan);
+            case ETCD -> Contender.etcd(plan.withNodeJar(nodeJar(TENURE)));
             case AERON -> Contender.aeron(directory);
             default ->
                 Contender.tenure(
                         name.equals(TENURE) ? "Tenure" : name,
-                        (suite == Suite.WIDE ? plan.withClassArchive() : plan)
-                                .withFolder(directory.resolve("cluster")));
+                        (suite == Suite.WIDE ? plan.withClassArchive() : plan).below("cluster"));
         };
     }
 
@@ -309,7 +309,7 @@ public final class CompareCommand implements Callable<Integer> {
         lines.add("`bench.jar "
                 + String.join(" ", spec.commandLine().getParseResult().originalArgs()) + "` ran on "
                 + LocalDate.now(ZoneOffset.UTC) + ". Its `--help` explains the method.");
-        lines.add("Each load had " + plan.turns() + " turns of " + plan.seconds()
+        lines.add("Turns of each load: " + plan.turns() + ", of " + plan.seconds()
                 + " s on each system. A figure without a range was measured once.");
         lines.add(suite.method);
         lines.add("Tenure " + TenureVersion.current() + " has default settings"

@@ -20,7 +20,7 @@ record Contender(String name, Starter starter) {
                         : new EtcdServers(Store.TENURE, plan, ports.security));
     }
 
-    /** Takes only the directory and the size of the plan. */
+    /** Takes only the directory and the size of the plan, and its {@code node.jar} to create certificates. */
     static Contender etcd(ClusterPlan plan) {
         return new Contender("etcd", ports -> new EtcdServers(Store.ETCD, plan, ports.security));
     }

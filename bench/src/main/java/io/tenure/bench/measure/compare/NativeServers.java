@@ -32,8 +32,7 @@ final class NativeServers implements Servers {
             if (isSecured) {
                 certificates.secure(cluster);
             }
-            cluster.startAll();
-            cluster.awaitLeader(Await.TIMEOUT);
+            cluster.startAndAwaitLeader();
             target = TenureTarget.connect(cluster.addresses(), isSecured ? addUser(certificates) : Credentials.NONE);
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();

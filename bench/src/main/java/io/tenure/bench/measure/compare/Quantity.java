@@ -11,10 +11,10 @@ enum Quantity {
     CLIENT_CPU("CPU time"),
 
     /** A figure of a procedure, of which less is better. Its title has the unit. */
-    OTHER_COST("figure"),
+    OTHER_COST(""),
 
     /** A figure of a procedure, of which more is better. */
-    OTHER_RATE("figure");
+    OTHER_RATE("");
 
     /** The figures that show the progress, and by which a system can be slower than another. */
     static final List<Quantity> MAIN = List.of(RATE, CPU, OTHER_COST, OTHER_RATE);

@@ -106,12 +106,16 @@ final class Report {
                 double ratio = Median.of(ratios(line, List.of(quantity), other)).orElse(1);
                 long percent = Math.round(100 * ratio) - 100;
                 if (rows.test(line.row) && (quantity.isMoreBetter() ? -percent : percent) > percentMax) {
-                    worse.add(line.title + " (" + quantity.heading + "): the ratio of " + systems.getFirst() + " to "
-                            + other + " is " + ratio(ratio));
+                    worse.add(describe(line, quantity) + ": the ratio of " + systems.getFirst() + " to " + other
+                            + " is " + ratio(ratio));
                 }
             }
         }
         return worse;
+    }
+
+    private static String describe(Line line, Quantity quantity) {
+        return OTHER.contains(quantity) ? line.title : line.title + ", " + quantity.heading;
     }
 
     /** Returns the main figures of a row, to show the progress. */
@@ -120,8 +124,7 @@ final class Report {
         for (Quantity quantity : Quantity.MAIN) {
             for (Line line : lines(List.of(quantity))) {
                 if (line.row.equals(row)) {
-                    summary.add(line.title + ", " + quantity.heading + ": "
-                            + String.join(" | ", cells(line, List.of(quantity))));
+                    summary.add(describe(line, quantity) + ": " + String.join(" | ", cells(line, List.of(quantity))));
                 }
             }
         }

@@ -30,7 +30,7 @@ public final class TlsCost {
                 plan.nodes(), plan.nodeJar(), plan.folder().resolve("tls"), settings, plan.jvmOptions());
         List<Contender> systems = List.of(
                 new Contender("TLS", _ -> new NativeServers(secured, true)),
-                Contender.tenure("plaintext", plan.withFolder(plan.folder().resolve("plaintext"))));
+                Contender.tenure("plaintext", plan.below("plaintext")));
         Report report = new Report(systems.stream().map(Contender::name).toList());
         new Comparison(
                         systems,
