@@ -19,7 +19,13 @@ spec:
       image: tenure
       imagePullPolicy: IfNotPresent
       # The names of stopped pods do not resolve, so --cluster names none of them.
-      command: [sh, -c, "exec tenure recover --backup /backups/recovered.backup --from /data/logs_node_* --cluster 127.0.0.1:7200"]
+      # The pattern leaves out a directory that a rejoin has set aside, such as logs_node_0.old-1.
+      command:
+        - sh
+        - -c
+        - >-
+          exec tenure recover --backup /backups/recovered.backup --cluster 127.0.0.1:7200
+          --from "/data/$(ls /data | grep -x 'logs_node_[0-9]*')"
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       resources:
         limits: {memory: 2Gi} # It needs as much as a node.
