@@ -453,6 +453,9 @@ public final class KeyModel {
     }
 
     private static ByteString unescape(String word) {
+        if (word.startsWith("\\b")) {
+            return ByteString.copyFrom(Base64.getDecoder().decode(word.substring(2)));
+        }
         StringBuilder bytes = new StringBuilder();
         int at = 0;
         for (int escape = word.indexOf('\\'); escape >= 0; escape = word.indexOf('\\', at)) {
@@ -460,7 +463,8 @@ public final class KeyModel {
             bytes.append(word, at, escape);
             at = escape + (letter == 'x' ? 4 : letter == 'u' ? 6 : 2);
             if (at > escape + 2) {
-                bytes.append((char) Integer.parseInt(word.substring(escape + 2, at), 16));
+                String one = Character.toString(Integer.parseInt(word.substring(escape + 2, at), 16));
+                bytes.append(letter == 'x' ? one : ByteString.copyFromUtf8(one).toString(StandardCharsets.ISO_8859_1));
             } else if (letter != 'e') {
                 bytes.append("\\ \t\n\r".charAt("\\stnr".indexOf(letter)));
             }
