@@ -4,24 +4,43 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.OfferedKeys;
 import io.tenure.raft.lease.ReadGrants;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Everything that callers may read of a {@link Raft}. It always shows the current state, and none of its methods is an
  * input. Only the thread that steps the core may use it.
  */
 public final class RaftView {
-    private final Raft raft;
     private final NodeState node;
+    private final Voter voter;
+    private final LeadershipTransfer leadershipTransfer;
+    private final FollowerReads reads;
+    private final Supplier<RoleState> role;
+    private final Supplier<Rejoining> rejoining;
+    private final BooleanSupplier mayCampaign;
 
-    RaftView(Raft raft, NodeState node) {
-        this.raft = raft;
+    RaftView(
+            NodeState node,
+            Voter voter,
+            LeadershipTransfer leadershipTransfer,
+            FollowerReads reads,
+            Supplier<RoleState> role,
+            Supplier<Rejoining> rejoining,
+            BooleanSupplier mayCampaign) {
         this.node = node;
+        this.voter = voter;
+        this.leadershipTransfer = leadershipTransfer;
+        this.reads = reads;
+        this.role = role;
+        this.rejoining = rejoining;
+        this.mayCampaign = mayCampaign;
     }
 
     // The state of the Raft paper.
 
     public Role role() {
-        return raft.role.role();
+        return role.get().role();
     }
 
     public long currentTerm() {
@@ -59,18 +78,18 @@ public final class RaftView {
 
     /** Returns when the next {@link Input.Tick} is due. */
     public long wakeAtNanos() {
-        long wakeAt = Math.min(raft.role.wakeAtNanos(), raft.reads.wakeAtNanos());
-        if (raft.rejoining != null) {
-            wakeAt = Math.min(wakeAt, raft.rejoining.wakeAtNanos());
+        long wakeAt = Math.min(role.get().wakeAtNanos(), reads.wakeAtNanos());
+        if (isRejoining()) {
+            wakeAt = Math.min(wakeAt, rejoining.get().wakeAtNanos());
         }
-        return Math.min(wakeAt, raft.leadershipTransfer.wakeAtNanos());
+        return Math.min(wakeAt, leadershipTransfer.wakeAtNanos());
     }
 
     // Leases, and the transfer of leadership.
 
     /** The lease that readers may use from now on, or null. */
     public Lease lease() {
-        return raft.role instanceof Leader leader ? leader.currentLease() : null;
+        return role.get() instanceof Leader leader ? leader.currentLease() : null;
     }
 
     /**
@@ -87,7 +106,7 @@ public final class RaftView {
 
     /** Returns the ID of the follower whose read lease delayed a commit in the last turn; negative if none did. */
     public int awaitedHolder() {
-        return raft.role instanceof Leader leader ? leader.holders.grants().awaited() : ReadGrants.NOBODY;
+        return role.get() instanceof Leader leader ? leader.holders.grants().awaited() : ReadGrants.NOBODY;
     }
 
     /** Returns an upper bound of the length of this node's lease promises that may still be valid. */
@@ -97,19 +116,19 @@ public final class RaftView {
 
     /** Returns the possible targets of a leadership transfer; empty if this node is not the leader. */
     public List<Successor> successors() {
-        return raft.role instanceof Leader leader ? raft.leadershipTransfer.successors(leader) : List.of();
+        return role.get() instanceof Leader leader ? leadershipTransfer.successors(leader) : List.of();
     }
 
     /**
      * Whether client requests should wait for a leadership transfer to end, which takes at most two election timeouts.
      */
     public boolean holdsRequests() {
-        return raft.leadershipTransfer.isInProgress();
+        return leadershipTransfer.isInProgress();
     }
 
     /** Whether the process may exit after {@link Input.Stop}, once it has carried out the output. */
     public boolean hasResigned() {
-        return raft.leadershipTransfer.mayExit() && !(raft.role instanceof Leader);
+        return leadershipTransfer.mayExit() && !(role.get() instanceof Leader);
     }
 
     // Members.
@@ -124,7 +143,7 @@ public final class RaftView {
      * changed.
      */
     public MemberView members() {
-        return node.members.view(raft.isSilent());
+        return node.members.view(isRejoining() && rejoining.get().isSilent());
     }
 
     /**
@@ -133,52 +152,50 @@ public final class RaftView {
      * @throws IllegalArgumentException if {@code next} changes the voters without going through a joint configuration
      */
     public Obstacle obstacleTo(Configuration next) {
-        return raft.leadershipTransfer.isInProgress()
+        return leadershipTransfer.isInProgress()
                 ? Obstacle.of(Obstacle.Kind.TRANSFER)
-                : new Reconfiguration(node, raft.leading()).obstacleTo(next);
+                : new Reconfiguration(node, leading()).obstacleTo(next);
     }
 
     /** A member of {@link #configuration}, as this leader sees it. */
     public MemberHealth healthOf(int member) {
-        return MemberHealth.of(node, raft.leading(), member);
+        return MemberHealth.of(node, leading(), member);
     }
 
     /** Whether this node could found a cluster, but waits for {@link Input.Init}. */
     public boolean awaitsInit() {
-        return raft.voter.bootstrap().awaitsInit()
-                && raft.rejoining == null
+        return voter.bootstrap().awaitsInit()
+                && !isRejoining()
                 && node.configuration().isVoter(node.self());
     }
 
     /** Returns the members that must respond before this empty ({@link Bootstrap}) or rejoining node may campaign. */
     public List<Integer> awaitedMembers() {
-        return raft.rejoining != null
-                ? raft.rejoining.awaited()
-                : raft.voter.bootstrap().awaited();
+        return isRejoining() ? rejoining.get().awaited() : voter.bootstrap().awaited();
     }
 
     /** Whether this node has lost its state and may not vote yet. */
     public boolean isRejoining() {
-        return raft.rejoining != null;
+        return rejoining.get() != null;
     }
 
     /** Whether this node would campaign if there were no leader, and has the disk space and memory for writes. */
     public boolean couldLead() {
-        return raft.mayCampaign() && !node.diskFull && !node.memory.isExhausted();
+        return mayCampaign.getAsBoolean() && !node.diskFull && !node.memory.isExhausted();
     }
 
     // Early commit.
 
     /** Whether this node leads, and would allow early commit on an {@link Input.Offer} now. */
     public boolean mayOffer() {
-        return raft.role instanceof Leader leader && leader.offers.areAllowed();
+        return role.get() instanceof Leader leader && leader.offers.areAllowed();
     }
 
     /**
      * Returns the keys of the entries that this leader has offered for early commit; none if this node does not lead.
      */
     public OfferedKeys offeredKeys() {
-        return raft.role instanceof Leader leader ? leader.offers.keys() : OfferedKeys.NONE;
+        return role.get() instanceof Leader leader ? leader.offers.keys() : OfferedKeys.NONE;
     }
 
     /** Returns the counters of early commit. Any thread may call this. */
@@ -190,22 +207,22 @@ public final class RaftView {
 
     /** Whether this node leads, and refuses writes because it is full or reaches too few voters that are not. */
     public boolean refusesWrites() {
-        return raft.role instanceof Leader leader && leader.disks.refuseWrites();
+        return role.get() instanceof Leader leader && leader.disks.refuseWrites();
     }
 
     /** Whether this node leads, and disks have space for deletions only. */
     public boolean takesOnlyDeletions() {
-        return raft.role instanceof Leader leader && leader.disks.areScarce();
+        return role.get() instanceof Leader leader && leader.disks.areScarce();
     }
 
     /** Returns the voters with full disks that this leader's NO-OP or latest administrative entry waits for. */
     public List<Integer> awaitedFullVoters() {
-        return raft.leading().disks.awaitedVoters();
+        return leading().disks.awaitedVoters();
     }
 
     /** Returns the memory use and its limit: the smallest of all voters on a leader, and this node's own otherwise. */
     public MemoryUse memoryUse() {
-        return node.memory.use(raft.role instanceof Leader);
+        return node.memory.use(role.get() instanceof Leader);
     }
 
     /**
@@ -213,7 +230,7 @@ public final class RaftView {
      * exceeded.
      */
     public long memoryLeftBytes() {
-        return node.memory.leftBytes(raft.role instanceof Leader, node.unappliedBytes());
+        return node.memory.leftBytes(role.get() instanceof Leader, node.unappliedBytes());
     }
 
     /** Returns this node's memory limit for keys and values, as last reported to the core. */
@@ -265,5 +282,9 @@ public final class RaftView {
      */
     public TimeReading durableTime() {
         return node.time.durable();
+    }
+
+    private Leader leading() {
+        return role.get() instanceof Leader leader ? leader : null;
     }
 }

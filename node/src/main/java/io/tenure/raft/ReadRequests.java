@@ -6,10 +6,10 @@ package io.tenure.raft;
  */
 final class ReadRequests {
     private final NodeState node;
-    private final Leader leader;
+    private final LeaderState leader;
     private final LeaderReads reads;
 
-    ReadRequests(NodeState node, Leader leader, LeaderReads reads) {
+    ReadRequests(NodeState node, LeaderState leader, LeaderReads reads) {
         this.node = node;
         this.leader = leader;
         this.reads = reads;

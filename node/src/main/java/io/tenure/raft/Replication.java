@@ -15,7 +15,10 @@ final class Replication {
     private final Parameters parameters;
     private final Followers followers;
     private final LeaderLease lease;
-    private final Leader leader;
+    private final LeaderState leader;
+    private final ReadHolders holders;
+    private final Offers offers;
+    private final FullDisks disks;
 
     private boolean asksForPromises;
 
@@ -25,12 +28,22 @@ final class Replication {
     private long lastEntriesFrom;
     private long lastEntriesLogEnd;
 
-    Replication(NodeState node, Leader leader) {
+    Replication(
+            NodeState node,
+            LeaderState leader,
+            Followers followers,
+            LeaderLease lease,
+            ReadHolders holders,
+            Offers offers,
+            FullDisks disks) {
         this.node = node;
         this.parameters = node.parameters;
         this.leader = leader;
-        this.followers = leader.followers;
-        this.lease = leader.lease;
+        this.followers = followers;
+        this.lease = lease;
+        this.holders = holders;
+        this.offers = offers;
+        this.disks = disks;
     }
 
     /** Makes every later message request a lease promise. Called when the term's NO-OP is appended. */
@@ -194,7 +207,7 @@ final class Replication {
             return false;
         }
         Entry next = node.log.entry(first);
-        List<Entry> entries = next.usesDiskReserve() ? List.of(next) : leader.disks.takeWritesForReserve(follower);
+        List<Entry> entries = next.usesDiskReserve() ? List.of(next) : disks.takeWritesForReserve(follower);
         if (entries.isEmpty()) {
             return false;
         }
@@ -245,8 +258,8 @@ final class Replication {
         if (follower.receivedStamps.echoable() == 0 || !leader.isCommitIndexCurrent()) {
             return null;
         }
-        boolean grants = lastIndex == node.log.lastIndex() && leader.holders.grant(follower);
-        return new Message.Echo(follower.receivedStamps.echoable(), leader.offers.committedOrOffered(), grants);
+        boolean grants = lastIndex == node.log.lastIndex() && holders.grant(follower);
+        return new Message.Echo(follower.receivedStamps.echoable(), offers.committedOrOffered(), grants);
     }
 
     /**

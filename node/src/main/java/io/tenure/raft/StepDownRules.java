@@ -10,9 +10,11 @@ import java.util.TreeSet;
  */
 final class StepDownRules {
     private final NodeState node;
-    private final Leader leader;
+    private final LeaderState leader;
     private final LeaderLease lease;
-    final CommitWatchdog commitWatchdog;
+    private final Replication replication;
+    private final FullDisks disks;
+    private final CommitWatchdog commitWatchdog;
 
     /**
      * When the leader began to request lease promises or, after an aborted transfer, last reached a majority. See
@@ -38,11 +40,20 @@ final class StepDownRules {
     private long diskCheckDueNanos;
 
     /** {@code patienceNanos} comes from {@link LostTerms}. */
-    StepDownRules(NodeState node, Leader leader, long patienceNanos) {
+    StepDownRules(
+            NodeState node,
+            LeaderState leader,
+            LeaderLease lease,
+            Replication replication,
+            FullDisks disks,
+            CommitWatchdog commitWatchdog,
+            long patienceNanos) {
         this.node = node;
         this.leader = leader;
-        this.lease = leader.lease;
-        this.commitWatchdog = new CommitWatchdog(node, leader.followers, leader::hears);
+        this.lease = lease;
+        this.replication = replication;
+        this.disks = disks;
+        this.commitWatchdog = commitWatchdog;
         this.askedSinceNanos = node.now;
         this.firstLeaseDueNanos =
                 node.now + (node.parameters.strictLease() ? 0 : node.timing().electionTimeoutMaxNanos());
@@ -60,7 +71,7 @@ final class StepDownRules {
             return Event.Kind.LEASE_RENEWAL_FAILED;
         }
         boolean isAllCommitted = leader.hasCommittedOwnEntry() && node.commitIndex() == node.log.lastIndex();
-        boolean cedes = leader.disks.othersAreReady() && isAllCommitted;
+        boolean cedes = disks.othersAreReady() && isAllCommitted;
         if (!node.isDiskHealthy() || cedes) {
             return cedes ? Event.Kind.DISK_FULL : Event.Kind.DISK_STALLED;
         }
@@ -135,8 +146,7 @@ final class StepDownRules {
      * last reply.
      */
     private long leaseBaseNanos() {
-        long renewed =
-                leader.replication.asksForPromises() ? renewedNanos() : lease.quorumContactNanos(askedSinceNanos);
+        long renewed = replication.asksForPromises() ? renewedNanos() : lease.quorumContactNanos(askedSinceNanos);
         return Math.max(renewed, askedSinceNanos);
     }
 

@@ -23,6 +23,7 @@ enum Treatment {
     static Map<String, Treatment> byField() {
         Map<String, Treatment> treatments = new HashMap<>();
         leftOut().forEach(name -> treatments.put(name, LEFT_OUT));
+        leftOutOfLeaderParts().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfReadLeases().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfFollowerReads().forEach(name -> treatments.put(name, LEFT_OUT));
         leftOutOfTiming().forEach(name -> treatments.put(name, LEFT_OUT));
@@ -101,10 +102,6 @@ enum Treatment {
                 "NodeState.truncatedFrom",
                 "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
-                "Leader.readRequests", // has no state
-                "StepDownRules.node",
-                "StepDownRules.leader",
-                "StepDownRules.lease",
                 "NodeState.entries",
                 "ConfigurationLog.log", // duplicates a field of NodeState
                 "ConfigurationLog.view", // derived from the rest
@@ -130,10 +127,9 @@ enum Treatment {
                 "Candidate.sinceNanos", // for fast failover only
                 "Leader.node",
                 "Leader.parameters",
-                "StepDownRules.diskCheckDueNanos",
                 "Leader.replication", // duplicates state of the leader
                 "Leader.disks",
-                "StepDownRules.commitWatchdog", // only steps down, which may happen at any time
+                "Leader.commitWatchdog", // only steps down, which may happen at any time
                 "Progress.reportedNanos", // this and the next two matter only to the watchdog
                 "Progress.arrivedBytes",
                 "Progress.hasAdvanced",
@@ -159,6 +155,18 @@ enum Treatment {
                 "LeaseRead.store",
                 "LeaseRead.clock",
                 "LeaseRead.keyHash");
+    }
+
+    private static List<String> leftOutOfLeaderParts() {
+        return List.of(
+                "Leader.readRequests", // has no state
+                "StepDownRules.diskCheckDueNanos",
+                "StepDownRules.node", // this and the rest duplicate fields of the leader
+                "StepDownRules.leader",
+                "StepDownRules.lease",
+                "StepDownRules.replication",
+                "StepDownRules.disks",
+                "StepDownRules.commitWatchdog");
     }
 
     private static List<String> leftOutOfEarlyCommit() {
