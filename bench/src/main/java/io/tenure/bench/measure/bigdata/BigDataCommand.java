@@ -19,7 +19,6 @@ import io.tenure.bench.harness.process.ClusterPlan;
 import io.tenure.bench.harness.process.Directories;
 import io.tenure.bench.harness.process.Footprint;
 import io.tenure.bench.harness.process.GcPauses;
-import io.tenure.bench.harness.process.HeapAllocation;
 import io.tenure.bench.harness.process.JvmOptions;
 import io.tenure.bench.harness.process.ProcessCluster;
 import io.tenure.bench.harness.process.ProcessOptions;
@@ -345,16 +344,13 @@ public final class BigDataCommand implements Callable<Integer> {
     private void measureMemory() throws IOException, InterruptedException {
         int follower = follower();
         long held = heldBytes(follower);
-        try (HeapAllocation heap = HeapAllocation.of(processes.pid(follower))
-                .orElseThrow(() -> new IOException("the JVM of node " + follower + " can't be asked for its heap"))) {
-            System.out.printf(
-                    Locale.ROOT,
-                    "memory for %d bytes of key and value: %.1f bytes of the heap in all, %.1f as the node"
-                            + " counts its table%n",
-                    KEY_BYTES + valueBytes,
-                    (double) heap.liveBytes() / keys,
-                    (double) held / keys);
-        }
+        System.out.printf(
+                Locale.ROOT,
+                "memory for %d bytes of key and value: %.1f bytes of the heap in all, %.1f as the node"
+                        + " counts its table%n",
+                KEY_BYTES + valueBytes,
+                (double) Footprint.liveHeapBytes(processes.pid(follower)) / keys,
+                (double) held / keys);
     }
 
     private int follower() throws InterruptedException {
