@@ -3,6 +3,7 @@
 # `bench.jar compare`.
 #
 #   bench/compare.sh [--etcd-api | --wide] [--systems A,B,...] [--rows A,B,...] [OPTION...]
+#                    [--list] [--slower-max PERCENT] [--jfr]
 #
 # Once bench.jar is built, --help explains the rows, the method and all options. The jar of a commit stays in
 # bench/target/builds. A missing etcd or etcdctl is fetched with apt-get if possible.

@@ -47,6 +47,7 @@ final class ReadmeIT {
             "deploy/jvm.options",
             "deploy/lib",
             "deploy/local",
+            "deploy/pom.xml",
             "protocol/pom.xml",
             "protocol/src/main",
             "node/pom.xml",
