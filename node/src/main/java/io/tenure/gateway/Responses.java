@@ -533,8 +533,8 @@ final class Responses {
             return "";
         }
         String end = HiddenKeys.contains(range.end()) ? " on" : " up to " + quoted(range.end());
-        return HealthFindings.DELETION_WAITS + ", and until then nobody can read or write "
-                + (isMonitor ? "the keys from " + quoted(range.start()) + end : "its keys");
+        return HealthFindings.DELETION_WAITS + ", and until then nobody can read or write its keys"
+                + (isMonitor ? ", which are among the keys from " + quoted(range.start()) + end : "");
     }
 
     private static String quoted(byte[] key) {

@@ -28,6 +28,7 @@ public interface EntryBatch {
 
     long number(int slot);
 
+    /** Returns the hashes of the keys that the entry changes, or none if it may change any key. */
     long[] keyHashes(int slot);
 
     /** Whether the entry changes a key under the prefixes, or its TTL. It must be an entry that changes keys. */

@@ -21,6 +21,7 @@ import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Message;
+import io.tenure.raft.lease.KeyPrefixes;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,6 +112,21 @@ final class EndedLeaseTest {
 
         assertThat(cluster.send(transaction(step(StepKind.GET, LAST))).get().getOutcome())
                 .isEqualTo(Outcome.BUSY);
+    }
+
+    /** Otherwise, the holder of a read lease or a new leader could still serve the keys that the part does not name. */
+    @Test
+    void aPartCountsAsAChangeOfAllKeys() {
+        cluster.grant(8, 60);
+        long whole =
+                cluster.run(put("a", "ended").setLease(8), put("b", "ended")).getIndex();
+        long part = cluster.run(revocation()).getIndex();
+        KeyPrefixes other = KeyPrefixes.of(List.of(copyFromUtf8(BETWEEN).toByteArray()));
+
+        assertThat(cluster.entry(part).keyHashes()).isEmpty();
+        assertThat(cluster.entry(part).concerns(other)).isTrue();
+        assertThat(cluster.entry(whole).keyHashes()).hasSize(2);
+        assertThat(cluster.entry(whole).concerns(other)).isFalse();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Entry;
 import io.tenure.security.Identity;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -63,9 +64,13 @@ final class EtcdStepsCluster {
         return nodes.node(nodes.leader()).raft().log().lastIndex();
     }
 
+    Entry entry(long index) {
+        return nodes.node(nodes.leader()).raft().log().entry(index);
+    }
+
     /** Returns a line of the leader's log, without its term. */
     String line(long index) {
-        var entry = nodes.node(nodes.leader()).raft().log().entry(index);
+        Entry entry = entry(index);
         String line = new String(entry.bytes(), entry.offset(), entry.length(), StandardCharsets.UTF_8);
         return line.substring(0, line.lastIndexOf(' ')).replace("\\xff".repeat(8) + "tenure/", "~");
     }

@@ -9,6 +9,7 @@ import io.tenure.gateway.ClientGateway;
 import io.tenure.kv.store.DeletionRecord;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ChangesReply;
 import io.tenure.protocol.proto.ChangesRequest;
@@ -88,6 +89,24 @@ final class PastReadsTest {
         past.executeUnrecorded(step(StepKind.DELETE, "a1"));
         past.executeUnrecorded(
                 step(StepKind.SET, "").setKey(HiddenKeys.DELETION).setValue(ByteString.copyFrom(record.value())));
+        checkThatOnlyTheStateBeforeIsRead(before, span);
+    }
+
+    @Test
+    void theEndOfALeaseThatOnlyTheEndOfASnapshotRecordsIsNotShownInPart() {
+        past.snapshots = "everyLogBytes: 64 KiB, keepLogBytes: 0";
+        past.bytesMax = "64 MiB";
+        past.start(1);
+        KeyStep.Builder lease = step(StepKind.SET, "").setKey(LeaseKeys.of(7)).setMillisFromNow(600_000);
+        past.executeUnrecorded(lease.setValue(LeaseKeys.value(600, "")));
+        past.executeUnrecorded(step(StepKind.PUT, "a1").setLease(7));
+        long before = past.executeUnrecorded(step(StepKind.PUT, "a2").setLease(7));
+        past.executeUnrecorded(step(StepKind.DELETE, "a1"));
+        past.executeUnrecorded(lease.setValue(LeaseKeys.ENDED));
+        checkThatOnlyTheStateBeforeIsRead(before, Spans.ofPrefix(ByteString.copyFromUtf8("a")));
+    }
+
+    private void checkThatOnlyTheStateBeforeIsRead(long before, KeySpan span) {
         long last = 0;
         for (int i = 0; i < 400; i++) {
             last = past.executeUnrecorded(

@@ -1,9 +1,11 @@
 package io.tenure.kv.store;
 
 import io.tenure.model.request.KeyInterval;
+import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -30,9 +32,21 @@ public record UnfinishedDeletions(DeletionRecord range, List<EndedLease> leases,
                 || leases.stream().anyMatch(lease -> lease.hasKeyIn(keys, present));
     }
 
-    /** Like {@link #holdsBack}, for all keys of a request. They are listed only while something is being deleted. */
-    public boolean holdsBackAny(Supplier<Stream<KeyInterval>> keys) {
-        return !isEmpty() && keys.get().anyMatch(this::holdsBack);
+    /**
+     * Like {@link #holdsBack}, for all keys of a request. They are listed only while something is being deleted.
+     *
+     * @param find returns a key's record at this revision, or null. The store may have forgotten its lease since.
+     */
+    public boolean holdsBackAny(Supplier<Stream<KeyInterval>> keys, UnaryOperator<byte[]> find) {
+        return !isEmpty()
+                && keys.get()
+                        .anyMatch(each -> each.isOneKey() && !leases.isEmpty()
+                                ? (range != null && range.holdsBack(each)) || hasEndedLease(find.apply(each.start()))
+                                : holdsBack(each));
+    }
+
+    private boolean hasEndedLease(byte[] record) {
+        return record != null && leases.stream().anyMatch(lease -> lease.id() == KeyValue.lease(record));
     }
 
     /** Whether a later read of these keys at this revision could, together with another read, show a part. */

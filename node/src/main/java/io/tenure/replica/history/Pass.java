@@ -1,5 +1,6 @@
 package io.tenure.replica.history;
 
+import io.tenure.kv.store.EndedLease;
 import io.tenure.model.request.KeyInterval;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.storage.entry.KeyValue;
@@ -123,7 +124,7 @@ final class Pass<T extends Pass.Target> extends SnapshotReader.Ignoring {
     @Override
     public void value(byte[] keyValue) {
         lastLoaded = keyValue;
-        hasDeletion |= KeyValue.isIn(keyValue, Slice.DELETION_KEY);
+        hasDeletion |= KeyValue.isIn(keyValue, Slice.DELETION_KEY) || EndedLease.isMarkedBy(keyValue);
         target.load(keyValue);
     }
 

@@ -1,13 +1,30 @@
 package io.tenure.storage.entry;
 
 import io.tenure.raft.lease.KeyPrefixes;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Compares the keys of a log line with prefixes. It skips the values instead of decoding them, because the network
  * thread runs it.
  */
 final class ChangedKeys {
+    /** The last change of an entry that ends a lease, but deletes only a part of its keys. */
+    private static final byte[] LEASE_MARK = " ended UNTIL 1 ".getBytes(StandardCharsets.US_ASCII);
+
     private ChangedKeys() {}
+
+    /** Whether a line ends a lease whose other keys it does not name. It then counts as a change of all keys. */
+    static boolean endsUnnamedKeys(byte[] line, int start, int end) {
+        int termStart = end;
+        while (termStart > start && line[termStart - 1] != ' ') {
+            termStart--;
+        }
+        int markStart = termStart - LEASE_MARK.length;
+        return line[start] == 'T'
+                && markStart > start
+                && Arrays.equals(line, markStart, termStart, LEASE_MARK, 0, LEASE_MARK.length);
+    }
 
     /**
      * Whether a SET, DEL, EXPIRE, KEEP or TXN line, whose line feed is at {@code end}, changes a key under the

@@ -151,7 +151,7 @@ public final class TaggedLines implements EntryBatch {
     public long[] keyHashes(int position) {
         LineParser parser = new LineParser();
         LongStream.Builder hashes = LongStream.builder();
-        if (parser.tryParse(new Entry(this, position))) {
+        if (!endsUnnamedKeys(position) && parser.tryParse(new Entry(this, position))) {
             for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
                 hashes.add(parser.changedKeyHash());
             }
@@ -162,7 +162,13 @@ public final class TaggedLines implements EntryBatch {
     @Override
     public boolean changesKeyUnder(int position, KeyPrefixes prefixes) {
         int start = lineOffset(position);
-        return ChangedKeys.areAnyUnder(prefixes, text, start, start + lineLength(position) - 1);
+        return endsUnnamedKeys(position)
+                || ChangedKeys.areAnyUnder(prefixes, text, start, start + lineLength(position) - 1);
+    }
+
+    private boolean endsUnnamedKeys(int position) {
+        int start = lineOffset(position);
+        return ChangedKeys.endsUnnamedKeys(text, start, start + lineLength(position) - 1);
     }
 
     @Override

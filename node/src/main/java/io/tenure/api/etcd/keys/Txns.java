@@ -141,9 +141,7 @@ public final class Txns {
             if (canWrite && !isPlainPut) {
                 RequestChecks.checkSize(txn, node.writeBytesMax());
             }
-            if (canWrite
-                    && !namesRevision
-                    && !node.store().deletions().present().holdsBackAny(() -> readKeysOf(txn))) {
+            if (canWrite && !namesRevision && node.store().deletions().present().isEmpty()) {
                 write();
                 return;
             }
@@ -221,7 +219,7 @@ public final class Txns {
         private void replay(TransactionRequest steps, Result.Evaluated done) {
             TransactionReply reply = done.reply();
             View before = new View(node.store(), reply.getChanged() ? done.index() - 1 : done.index());
-            if (before.deletions().holdsBackAny(() -> readKeysOf(txn))) {
+            if (before.holdsBack(() -> readKeysOf(txn))) {
                 // The leader knows nothing of the Ranges, and this node had not seen the deletion begin.
                 throw EtcdException.timedOut();
             }

@@ -94,7 +94,7 @@ public final class Barriers {
     /** Takes a step at the first applied index, from {@code now} on, at which no deletion holds back these keys. */
     public void afterDeletion(
             long now, Supplier<Stream<KeyInterval>> keys, Function<LongConsumer, Waiter> then, LongConsumer step) {
-        if (node.store().deletions().at(now).holdsBackAny(keys)) {
+        if (new View(node.store(), now).holdsBack(keys)) {
             waits.await(now + 1, then.apply(later -> afterDeletion(later, keys, then, step)));
         } else {
             step.accept(now);

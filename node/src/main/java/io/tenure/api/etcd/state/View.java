@@ -4,11 +4,14 @@ import io.tenure.kv.store.RangeAt;
 import io.tenure.kv.store.RingSearch;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.kv.store.UnfinishedDeletions;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The keys at an applied revision. Reading throws {@code Versions.GoneException} once the ring no longer reaches it.
@@ -49,6 +52,11 @@ public record View(StateMachine store, long revision, Predicate<byte[]> seesNext
     /** Returns what is partly deleted at this revision. */
     public UnfinishedDeletions deletions() {
         return store.deletions().at(revision);
+    }
+
+    /** Whether a read of these keys must wait for the end of a deletion. */
+    public boolean holdsBack(Supplier<Stream<KeyInterval>> keys) {
+        return deletions().holdsBackAny(keys, key -> find(key, false));
     }
 
     /** Returns the record of the last compaction, or null. */

@@ -140,6 +140,22 @@ final class LeaseCallsTest {
     }
 
     @Test
+    void aTxnOnAKeyBetweenThoseOfAnEndingLeaseSucceedsAlsoIfItsReplyIsLate() {
+        granted(ID, 60);
+        String[] leased = keys("k".repeat(4000), 100);
+        Stream.of(leased).forEach(key -> node.call(EtcdMethod.PUT, put(key, "v").setLease(ID)));
+        node.applyUpTo(node.sweep(ID));
+
+        node.holdsReplies = true;
+        RecordedCall call = node.call(EtcdMethod.TXN, txn(put("a", "v"), EtcdMessages.get(leased[98] + "+")));
+        node.applyUpTo(node.sweep(ID));
+        node.holdsReplies = false;
+        node.run();
+
+        assertThat(call.end()).isEqualTo("OK ");
+    }
+
+    @Test
     void aRevocationReportsNoRevisionAtWhichItsKeysRemainEvenIfItsIdIsGrantedAgain() {
         granted(ID, 60);
         Stream.of(keys("k".repeat(4000), 100))
