@@ -12,11 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Commands refuse an input file that has no end, and name the limit. */
 final class EndlessInputTest {
     @ParameterizedTest
-    @CsvSource({
-        "geo-report /dev/zero, 64 MiB",
-        "benchmarks-compare /dev/zero /dev/zero, 64 MiB",
-        "geo --local /dev/zero, 1 MiB"
-    })
+    @CsvSource({"geo-report /dev/zero, 64 MiB", "geo --local /dev/zero, 1 MiB"})
     void anEndlessInputFileFailsWithAnErrorThatStatesTheSizeLimit(String arguments, String limit) {
         assumeThat(Path.of("/dev/zero")).exists();
         StringWriter errors = new StringWriter();

@@ -45,6 +45,8 @@ final class WideRows {
 
     static List<Row> all() {
         Setup filled = Setup.shared(Ports.ALL, servers -> Procedures.put(servers, 100_000, 100_000, Requests::letters));
+        // In a shared cluster, the second system would have rested during the turn of the first.
+        Setup justFilled = new Setup(Ports.ALL, Setup.Lifetime.ONE_TURN, filled.filling());
         List<Row> rows = new ArrayList<>(List.of(
                 procedure("New nodes: the first 20000 Puts", Setup.NEW_NODES, 1, Procedures::firstPuts),
                 procedure(
@@ -55,7 +57,7 @@ final class WideRows {
                 procedure("With 100000 keys: a backup", filled, 5, Procedures::backup),
                 procedure("With 100000 keys: one key from the command line", filled, 5, Procedures::commandLineGet),
                 new Row.Procedure(
-                        "With 100000 keys: an idle second, and the memory at rest", filled, 1, Procedures::rest)));
+                        "With 100000 keys: an idle second, and the memory at rest", justFilled, 1, Procedures::rest)));
         rows.addAll(new Feature("A new TLS connection with one request", 4)
                 .on(GRPC, Caller::connectOnce)
                 .rows(Setup.shared(Ports.ALL_WITH_TLS, _ -> {})));
