@@ -10,7 +10,6 @@ import io.tenure.bench.fault.members.MembershipCommand;
 import io.tenure.bench.fault.scenarios.ScenariosCommand;
 import io.tenure.bench.fault.security.SecurityCommand;
 import io.tenure.bench.fault.transactions.TransactionsCommand;
-import io.tenure.bench.measure.bigdata.BigDataCommand;
 import io.tenure.bench.measure.compare.CompareCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
@@ -48,7 +47,6 @@ import picocli.CommandLine.Spec;
             ClientsCommand.class,
             EtcdFleetCommand.class,
             FlipsCommand.class,
-            BigDataCommand.class,
             ScenariosCommand.class,
             StallsCommand.class,
             CompareCommand.class,
@@ -76,7 +74,6 @@ public final class Bench implements Runnable {
               scenarios           Run the six scenarios of the course assignment.
 
             Measure a local cluster:
-              bigdata             Measure snapshots and recovery with a large data set.
               stalls              Measure how long the largest requests stall a node.
 
             Measure across regions:

@@ -51,9 +51,6 @@ final class BenchTest {
                 "scenarios --node-jar none.jar | scenarios: none.jar is missing; build it with: mvn package -DskipTests",
                 "flips --times 0               | flips: --times, --keys and --rate must be greater than 0",
                 "flips --nodes 5               | flips: --nodes must be 3, because an entry is corrupted on two of three nodes",
-                "bigdata --keys 0              | bigdata: --keys, --value-size, --seconds, --wiped-rate and"
-                        + " --log must be greater than 0",
-                "bigdata --nodes 2             | bigdata: --nodes must be at least 3, so that one node can fail",
                 "geo                          | geo: Missing required option: '--local=MATRIX'",
                 "geo --local gcp4              | geo: there is no matrix gcp4; known are gcp3, gcp3us, gcp5, or name a file",
                 "geo --local gcp3 --seconds 0  | geo: --seconds, --fault-seconds and --rate must be greater than 0, and"

@@ -55,12 +55,6 @@ public final class ThreadState {
         return read(stat.resolveSibling("comm")).contains(" CompilerThre");
     }
 
-    /** Returns whether the thread is in uninterruptible sleep, which usually means disk I/O. */
-    public boolean waitsForDisk() throws IOException {
-        String line = read(stat);
-        return line.startsWith(") D", line.lastIndexOf(')'));
-    }
-
     /** Returns the thread's user and kernel CPU time, or 0 if the thread has ended or the kernel does not count it. */
     public long cpuNanos() throws IOException {
         String line = read(stat.resolveSibling("schedstat"));

@@ -1,2 +1,0 @@
-/** Measures a cluster with millions of keys. */
-package io.tenure.bench.measure.bigdata;
