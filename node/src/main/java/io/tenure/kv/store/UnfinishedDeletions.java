@@ -40,7 +40,7 @@ public record UnfinishedDeletions(DeletionRecord range, List<EndedLease> leases,
     public boolean holdsBackAny(Supplier<Stream<KeyInterval>> keys, UnaryOperator<byte[]> find) {
         return !isEmpty()
                 && keys.get()
-                        .anyMatch(each -> each.isOneKey() && !leases.isEmpty()
+                        .anyMatch(each -> (each.isOneKey() && !leases.isEmpty())
                                 ? (range != null && range.holdsBack(each)) || hasEndedLease(find.apply(each.start()))
                                 : holdsBack(each));
     }
