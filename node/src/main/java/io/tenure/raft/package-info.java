@@ -8,8 +8,9 @@
  *
  * <ol>
  *   <li><b>The Raft paper:</b> {@link Raft}, {@link Message}, {@link NodeState}, {@link Follower}, {@link Candidate},
- *       {@link Voter}, {@link Leader}, {@link Replication} and {@link Progress}. {@link RaftLog} and {@link Durability}
- *       hold the log, and {@link SnapshotSending} sends a snapshot. {@code Leader.advanceCommit} commits a write.
+ *       {@link Voter}, {@link Leader}, {@link Followers}, {@link Replication} and {@link Progress}. {@link RaftLog} and
+ *       {@link Durability} hold the log, and {@link SnapshotSending} sends a snapshot. {@code Leader.advanceCommit}
+ *       commits a write.
  *   <li><b>Leases:</b> {@code Promises}, {@code LeaderLease} and {@code OldLeaseWait} in the package {@code lease},
  *       then the second part of {@link Leader}, {@link StepDownRules}, {@link LimboKeys} and
  *       {@link LeadershipTransfer}. {@code Leader.currentLease} computes the lease, and {@code gateway.LeaseRead}
@@ -20,8 +21,8 @@
  *       {@link Rejoining}.
  *   <li><b>Early commit:</b> {@link Offers}, {@link SyncReports} and {@link OfferWaits}.
  *   <li><b>Full disks and memory:</b> {@link FullDisks} and {@link MemoryLimits}.
- *   <li><b>Timing:</b> {@link TimingChoice}, {@link QuickElection} and {@link CommitWatchdog}; {@link ClusterTime} for
- *       the expiry of keys.
+ *   <li><b>Timing:</b> {@link TimingChoice}, {@link QuickElection}, {@link SlowElection}, {@link LostTerms} and
+ *       {@link CommitWatchdog} decide when an election begins; {@link ClusterTime} for the expiry of keys.
  * </ol>
  */
 package io.tenure.raft;

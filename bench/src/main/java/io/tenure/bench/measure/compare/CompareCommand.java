@@ -208,7 +208,7 @@ public final class CompareCommand implements Callable<Integer> {
         for (String name : Objects.requireNonNullElse(rowNames, List.<String>of())) {
             require(
                     all.stream().anyMatch(row -> row.name().equals(name)),
-                    "there is no row " + name + "; --list prints them");
+                    "there is no row " + name + "; --list prints them, and --etcd-api and --wide have other rows");
         }
         List<Row> rows = all.stream()
                 .filter(row -> (rowNames == null || rowNames.contains(row.name()))
