@@ -2,6 +2,7 @@ package io.tenure.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.client.Condition;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.ReadMode;
@@ -38,6 +39,15 @@ final class SdkFormsTest extends SingleNode {
         assertThat(client.scanAsync(Scan.of(KeyRange.prefix("k/"))).join().entries())
                 .map(KeyEntry::key)
                 .containsExactly("k/a", "k/b");
+    }
+
+    @Test
+    void aTransactionThatAlsoGuardsARangeReportsTheKeyOfItsFailedCondition() {
+        long revision = client.set("k", "v").revision();
+        Transaction guarded =
+                Transaction.when(Condition.absent("k")).unlessWrittenAfter(revision, List.of(KeyRange.prefix("k")));
+        assertThat(client.execute(guarded).conflict().orElseThrow().found().value())
+                .contains("v");
     }
 
     @Test
