@@ -14,7 +14,7 @@ import java.util.Objects;
  * immutable.
  */
 public final class Scan {
-    private static final int LIMIT_DEFAULT = 250;
+    private static final int LIMIT_DEFAULT = Limits.orShrunk(250, 3);
 
     private final ScanRequest wire;
     /** Null to use the client's default read options. */

@@ -1,6 +1,7 @@
 package io.tenure.config;
 
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -20,7 +21,7 @@ public record SettingsEtcd(
                 SettingsPorts.bindAddress(section),
                 section.has("advertiseAddress") ? section.address("advertiseAddress") : null,
                 section.bool("optional", false),
-                section.bytesOrAuto("versionBytesMax", 64L << 10, 64L << 30));
+                section.bytesOrAuto("versionBytesMax", Limits.orShrunk(64 << 10, 1 << 10), 64L << 30));
     }
 
     public boolean isOn() {

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -35,7 +36,7 @@ public record KvRun(int exitCode, String out, String err) {
         return new KvRun(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
     }
 
-    /** Runs kv against the cluster of {@code client}, with that client's timeout. */
+    /** Runs kv against the cluster of {@code client}, with that client's timeout and certificate. */
     public static KvRun of(TenureClient client, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
@@ -43,7 +44,12 @@ public record KvRun(int exitCode, String out, String err) {
         int end = all.contains("--") ? all.indexOf("--") : all.size();
         all.add(end, "--timeout=" + client.options().timeout().toMillis() + "ms");
         all.add(end, "--cluster=" + String.join(",", client.options().addresses()));
+        Map<String, String> environment = new HashMap<>();
+        client.credentials().ca().ifPresent(file -> environment.put("TENURE_CA", file.toString()));
+        client.credentials().certificate().ifPresent(file -> environment.put("TENURE_CERT", file.toString()));
+        client.credentials().key().ifPresent(file -> environment.put("TENURE_KEY", file.toString()));
         int exitCode = Kv.run(
+                environment,
                 InputStream.nullInputStream(),
                 new CommandOutput(out),
                 new PrintWriter(err, true),

@@ -36,6 +36,7 @@ public class ClusterWithPorts implements AutoCloseable {
     private static final int PORTS_PER_NODE = 6;
     private static final String FIXED_LEADER = "profile: geo\nplacement: {byHealth: false}\n";
     public static final String DATABASES = "databases: {2: app/db2/, 3: other/db3/}";
+    public static final String PATIENT_REDIS = DATABASES + ", timeoutMillis: 60000, scriptMillisMax: 60000";
 
     private final String clusterId;
     private final Path dataDir;
@@ -97,8 +98,7 @@ public class ClusterWithPorts implements AutoCloseable {
     public static ClusterWithPorts steady(Path dataDir, int nodes, String moreSettings) throws IOException {
         String timing =
                 nodes == 1 ? "" : FIXED_LEADER + "leaseMillis: 4800\nelectionTimeoutMillis: {min: 5000, max: 6000}\n";
-        return new ClusterWithPorts(
-                dataDir, nodes, timing + moreSettings, DATABASES + ", timeoutMillis: 60000, scriptMillisMax: 60000");
+        return new ClusterWithPorts(dataDir, nodes, timing + moreSettings, PATIENT_REDIS);
     }
 
     /** Starts nodes that also have the etcd port, and waits until all serve it . */
@@ -219,6 +219,10 @@ public class ClusterWithPorts implements AutoCloseable {
     public void setEtcdPorts(IntPredicate ids, String settings) {
         hasEtcdPort = ids;
         etcdSettings = settings;
+    }
+
+    final void setRedisSettings(String keys) {
+        redisSettings = keys;
     }
 
     public void start(int id) {

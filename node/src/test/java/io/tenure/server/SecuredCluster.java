@@ -58,8 +58,16 @@ public final class SecuredCluster extends ClusterWithPorts {
     /** Like the constructor without {@code hasEtcd}. With it, all nodes also serve the etcd port. */
     public SecuredCluster(Path folder, int nodes, String moreSecurity, String moreSettings, boolean hasEtcd)
             throws IOException {
+        this(folder, nodes, moreSecurity, moreSettings, hasEtcd ? "" : null, DATABASES);
+    }
+
+    /** Also takes the further keys of the groups {@code etcd}, or null for no such port, and {@code redis}. */
+    public SecuredCluster(Path folder, int nodes, String moreSecurity, String moreSettings, String etcd, String redis)
+            throws IOException {
         super(REALM, folder, nodes);
-        setEtcdPorts(id -> hasEtcd, "");
+        boolean hasEtcd = etcd != null;
+        setEtcdPorts(id -> hasEtcd, etcd);
+        setRedisSettings(redis);
         this.moreSettings = moreSettings;
         setSecurity(moreSecurity);
         certificates = new TestCertificates(folder.resolve("certs"), REALM);

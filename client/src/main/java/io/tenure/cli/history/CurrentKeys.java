@@ -5,13 +5,14 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.Page;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
+import io.tenure.protocol.Limits;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Reads keys in ascending order. It uses scans, which report TTLs. */
 final class CurrentKeys {
-    private static final int PAGE_KEYS = 500;
+    private static final int PAGE_KEYS = Limits.orShrunk(500, 3);
 
     private final TenureClient client;
     private final byte[] end;

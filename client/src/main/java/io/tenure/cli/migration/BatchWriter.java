@@ -8,6 +8,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.MapKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class BatchWriter {
     /** Batches are small, so that the writes of other clients do not wait long behind them. */
-    private static final int BATCH_KEYS_MAX = 500;
+    private static final int BATCH_KEYS_MAX = Limits.orShrunk(500, 3);
 
     private static final int BATCH_BYTES_MAX = 128 << 10;
     private static final int IN_FLIGHT_KEYS_MAX = 8 * BATCH_KEYS_MAX;

@@ -1,11 +1,12 @@
 package io.tenure.client.recipes;
 
+import io.tenure.protocol.Limits;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Splits keys into batches that one transaction can renew or delete, whatever the nodes' limits are. */
 final class KeyBatches {
-    private static final int KEYS_MAX = 1000;
+    private static final int KEYS_MAX = Limits.KEYS_A_REQUEST_MAX;
     private static final int KEY_BYTES_MAX = 4096;
     private static final int VALUE_BYTES_MAX = 1 << 20;
 

@@ -3,6 +3,7 @@ package io.tenure.replica.write;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.kv.store.SessionTable;
+import io.tenure.protocol.Limits;
 import io.tenure.raft.Input;
 import io.tenure.raft.RaftView;
 import io.tenure.storage.entry.Change;
@@ -13,7 +14,7 @@ import java.util.List;
 
 /** Appends the changes that a leader makes by itself, in entries too small to delay client writes. */
 final class OwnEntries {
-    static final int KEYS_MAX = 250;
+    static final int KEYS_MAX = Limits.orShrunk(250, 3);
 
     private static final int KEY_BYTES_MAX = 64 << 10;
 

@@ -3,11 +3,6 @@ package io.tenure.sim.invariants;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
-import io.tenure.api.etcd.model.Differences;
-import io.tenure.api.etcd.model.EtcdModel;
-import io.tenure.api.etcd.model.EtcdReply;
-import io.tenure.api.etcd.model.Evaluation;
-import io.tenure.api.etcd.model.RequestRules;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
 import io.tenure.api.etcd.proto.LeaseId;
@@ -20,6 +15,11 @@ import io.tenure.client.logic.value.WriteId;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.raft.Entry;
+import io.tenure.reference.Differences;
+import io.tenure.reference.EtcdEvaluation;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.EtcdRules;
+import io.tenure.reference.Store;
 import io.tenure.storage.entry.SessionTag;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,10 +32,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Each response of an etcd port equals that of the {@link EtcdModel} at its revision, and a write's log entry does what
- * the model does. That revision covers all that any client knew before the call, or for a serializable read, all that
- * the same port had reported. Each error was true at some such revision. A call has at most one entry, and none if it
- * has failed with anything but "request timed out".
+ * Each response of an etcd port equals that of the {@link Store} at its revision, and a write's log entry does what the
+ * model does. That revision covers all that any client knew before the call, or for a serializable read, all that the
+ * same port had reported. Each error was true at some such revision. A call has at most one entry, and none if it has
+ * failed with anything but "request timed out".
  */
 public final class EtcdResponsesMatchTheLog extends Invariant {
     /** One request, and what was known when it arrived. */
@@ -67,7 +67,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
     }
 
     private final CommittedLog committed;
-    private final EtcdModel model;
+    private final Store model;
     private final ResponsesMatchTheLog nativeResponses;
     private final ClientInvariants.ReadsAreFresh nativeReads;
     private final NothingExpiresEarly expiry;
@@ -146,17 +146,17 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
     }
 
     /** A Txn that can write checks the revisions of its Ranges first, so a compaction may overtake it. */
-    private Evaluation evaluate(Exchange call, long revision) {
-        long checkedAt = RequestRules.canWrite(call.request) ? Math.min(call.known, revision) : revision;
-        return new Evaluation(
-                model, call.request, revision, new Evaluation.Bounds(model.compactedAt(checkedAt), revision));
+    private EtcdEvaluation evaluate(Exchange call, long revision) {
+        long checkedAt = EtcdRules.canWrite(call.request) ? Math.min(call.known, revision) : revision;
+        return new EtcdEvaluation(
+                model, call.request, revision, new EtcdEvaluation.Bounds(model.compactedAt(checkedAt), revision));
     }
 
     private boolean isWrite(Exchange call, EtcdReply reply, long revision) {
         // A revocation whose entry has left the ring reports a later revision, as one of several entries does.
         long earliest = call.method == EtcdMethod.LEASE_REVOKE ? call.known + 1 : revision;
         for (long index = revision; index >= earliest && index > call.known; index--) {
-            Evaluation expected = evaluate(call, index - 1);
+            EtcdEvaluation expected = evaluate(call, index - 1);
             if (!expected.change().isEmpty()
                     && expected.change().equals(model.changeAt(index))
                     && expected.reply().comparable().equals(reply.comparable())
@@ -176,7 +176,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
                 && call.writeIds.stream().noneMatch(id -> nameOf(id).equals(nameOf(entry)));
     }
 
-    private void onWritten(Exchange call, long index, EtcdModel.Change change) {
+    private void onWritten(Exchange call, long index, Store.Change change) {
         call.writtenAt = index;
         nativeResponses.claim(index, !change.events().isEmpty());
         count(change.events().isEmpty() ? "writes of hidden keys" : "writes");
@@ -191,7 +191,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
     }
 
     private void checkRead(Exchange call, EtcdReply reply, long revision) {
-        Evaluation expected = evaluate(call, revision);
+        EtcdEvaluation expected = evaluate(call, revision);
         require(
                 expected.change().isEmpty() && expected.reply().comparable().equals(reply.comparable()),
                 "{} got {}. A read at that revision gets {}, and a write {}, whose entry should be {} but is {}",
@@ -201,14 +201,14 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
                 lazily(() -> evaluate(call, revision - 1).reply().toString()),
                 lazily(() -> EtcdReply.describe(evaluate(call, revision - 1).change())),
                 lazily(() -> EtcdReply.describe(model.changeAt(revision))));
-        boolean isSerializable = RequestRules.isSerializable(call.request);
+        boolean isSerializable = EtcdRules.isSerializable(call.request);
         Optional<ByteString> prefix = leasedPrefix(call);
         require(
                 revision >= call.reported || !(isSerializable || prefix.isPresent()),
                 "{} got the old revision {}",
                 call,
                 revision);
-        Predicate<EtcdModel.Change> matters = change -> prefix.isEmpty()
+        Predicate<Store.Change> matters = change -> prefix.isEmpty()
                 || change.events().stream()
                         .anyMatch(event -> event.getKv().getKey().startsWith(prefix.get()));
         require(
@@ -233,13 +233,13 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
         }
         return call.leasedPrefixes.stream()
                 .filter(prefix -> range.getKey().startsWith(prefix) || selectsNothing(range))
-                .filter(prefix -> !range.getRangeEnd().equals(EtcdModel.ZERO_BYTE)
-                        && EtcdModel.ORDER.compare(range.getRangeEnd(), endOf(prefix)) <= 0)
+                .filter(prefix -> !range.getRangeEnd().equals(Store.ZERO_BYTE)
+                        && Store.ORDER.compare(range.getRangeEnd(), endOf(prefix)) <= 0)
                 .findFirst();
     }
 
     private static boolean selectsNothing(RangeRequest range) {
-        return !EtcdModel.selects(range.getKey(), range.getRangeEnd(), range.getKey());
+        return !Store.selects(range.getKey(), range.getRangeEnd(), range.getKey());
     }
 
     private static ByteString endOf(ByteString prefix) {
@@ -285,7 +285,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
         require(
                 keys.equals(response.getKeysList())
                         && statesFrom(call.known).stream()
-                                .anyMatch(revision -> withoutKeys.equals(new Evaluation(
+                                .anyMatch(revision -> withoutKeys.equals(new EtcdEvaluation(
                                                 model,
                                                 request.toBuilder().clearKeys().build(),
                                                 revision)
@@ -315,20 +315,20 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
         }
         List<String> deliberate = Differences.refusals(call.request);
         // Only the port's own reports bind a serializable read, but no revision that anybody knows is in the future.
-        long from = RequestRules.isSerializable(call.request) ? call.reported : call.known;
+        long from = EtcdRules.isSerializable(call.request) ? call.reported : call.known;
         long base = call.method == EtcdMethod.COMPACT
-                ? EtcdModel.NEVER_COMPACTED
+                ? Store.NEVER_COMPACTED
                 : call.store.versions().baseOfValues();
         long oldestMax = Math.max(model.compactedAt(committed.lastIndex()), base);
-        Stream<Evaluation.Bounds> bounds = LongStream.of(model.compactedAt(from), oldestMax)
+        Stream<EtcdEvaluation.Bounds> bounds = LongStream.of(model.compactedAt(from), oldestMax)
                 .boxed()
                 .flatMap(oldest -> LongStream.of(call.known, committed.lastIndex())
-                        .mapToObj(newest -> new Evaluation.Bounds(oldest, newest)));
+                        .mapToObj(newest -> new EtcdEvaluation.Bounds(oldest, newest)));
         require(
                 !deliberate.isEmpty()
                         ? deliberate.stream().anyMatch(error::contains)
                         : bounds.anyMatch(readable -> statesFrom(from).stream()
-                                .anyMatch(revision -> new Evaluation(model, call.request, revision, readable)
+                                .anyMatch(revision -> new EtcdEvaluation(model, call.request, revision, readable)
                                         .reply()
                                         .equals(reply))),
                 "no revision up to {} explains that {} got {} from a ring with base {}",
@@ -368,7 +368,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
                         call,
                         index);
                 if (call.writtenAt < 0) {
-                    EtcdModel.Change expected = evaluate(call, index - 1).change();
+                    Store.Change expected = evaluate(call, index - 1).change();
                     require(
                             expected.equals(model.changeAt(index)),
                             "{} should have done {} at {}",

@@ -1,13 +1,13 @@
 package io.tenure.sim.invariants;
 
-import io.tenure.api.etcd.model.EtcdModel;
-import io.tenure.api.etcd.model.EtcdReply;
-import io.tenure.api.etcd.model.RequestRules;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.EtcdRules;
+import io.tenure.reference.Store;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -36,7 +36,7 @@ public final class EtcdWatchMissesNothing extends Invariant {
     }
 
     private final CommittedLog committed;
-    private final EtcdModel model;
+    private final Store model;
     private final EtcdResponsesMatchTheLog responses;
     private final StateMachine store;
     private final long openedAtIndex;
@@ -117,7 +117,7 @@ public final class EtcdWatchMissesNothing extends Invariant {
 
     private void onCreated(Creation creation, WatchResponse response) {
         long revision = response.getHeader().getRevision();
-        String refusal = RequestRules.refusal(creation.request(), watches.keySet());
+        String refusal = EtcdRules.refusal(creation.request(), watches.keySet());
         require(
                 response.getCancelReason().equals(refusal) && response.getCanceled() != refusal.isEmpty(),
                 "{} got {}",

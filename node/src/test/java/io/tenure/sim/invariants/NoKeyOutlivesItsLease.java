@@ -1,9 +1,9 @@
 package io.tenure.sim.invariants;
 
-import io.tenure.api.etcd.model.EtcdModel;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.protocol.LeaseKeys;
+import io.tenure.reference.Store;
 import io.tenure.sim.world.SimNode;
 import io.tenure.storage.entry.SessionTag;
 import java.util.List;
@@ -30,8 +30,8 @@ final class NoKeyOutlivesItsLease extends Invariant {
         }
     }
 
-    private void check(long index, EtcdModel.Change change) {
-        EtcdModel model = committed.model().etcd();
+    private void check(long index, Store.Change change) {
+        Store model = committed.model().etcd();
         for (Event event : change.events()) {
             long lease = event.getKv().getLease();
             if (lease != 0 && model.leaseSeconds(lease, index) == 0) {

@@ -1,12 +1,12 @@
 package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
-import io.tenure.api.etcd.model.EtcdModel;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Role;
+import io.tenure.reference.Store;
 import io.tenure.security.User;
 import io.tenure.security.Users;
 import io.tenure.sim.world.SimNode;
@@ -47,7 +47,7 @@ public final class RightsHold extends Invariant {
         this.responses = responses;
     }
 
-    private EtcdModel model() {
+    private Store model() {
         return committed.model().etcd();
     }
 
@@ -87,7 +87,7 @@ public final class RightsHold extends Invariant {
         prefixes.put(index, all);
     }
 
-    private void check(long index, EtcdModel.Change change) {
+    private void check(long index, Store.Change change) {
         for (Map.Entry<Long, Long> lease : change.leaseSeconds().entrySet()) {
             String user = REVOKERS.get(lease.getKey());
             if (user != null && lease.getValue() == 0) {

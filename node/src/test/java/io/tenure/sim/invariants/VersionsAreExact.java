@@ -1,12 +1,12 @@
 package io.tenure.sim.invariants;
 
 import com.google.protobuf.ByteString;
-import io.tenure.api.etcd.model.EtcdModel;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.kv.store.RangeAt;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.kv.store.Versions;
 import io.tenure.protocol.HiddenKeys;
+import io.tenure.reference.Store;
 import io.tenure.sim.world.SimNode;
 import io.tenure.sim.world.World;
 import io.tenure.stage.TurnBudget;
@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
- * {@link RangeAt} shows the {@link EtcdModel} at any revision in a node's ring, although the node goes on applying
- * entries and loading snapshots between two pages. It gives up only if the revision has left the ring.
+ * {@link RangeAt} shows the {@link Store} at any revision in a node's ring, although the node goes on applying entries
+ * and loading snapshots between two pages. It gives up only if the revision has left the ring.
  */
 public final class VersionsAreExact extends Invariant {
     private static final long MILLI = 1_000_000;
@@ -28,7 +28,7 @@ public final class VersionsAreExact extends Invariant {
     private final RandomGenerator random;
     private final List<ByteString> keys;
     private final List<Long> leases;
-    private final EtcdModel model;
+    private final Store model;
 
     public VersionsAreExact(World world, RandomGenerator random, List<ByteString> keys, List<Long> leases) {
         this.world = world;

@@ -10,14 +10,14 @@ import static io.tenure.api.etcd.service.EtcdMessages.range;
 
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
-import io.tenure.api.etcd.model.EtcdModel;
-import io.tenure.api.etcd.model.EtcdReply;
 import io.tenure.api.etcd.proto.DeleteRangeResponse;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.Store;
 import io.tenure.security.Identity;
 import io.tenure.sim.invariants.Violation;
 import java.util.function.Consumer;
@@ -66,7 +66,7 @@ final class SimEtcdBulk {
         return prefix + (100 + number) + "x".repeat(50);
     }
 
-    private EtcdModel model() {
+    private Store model() {
         return world.committed().model().etcd();
     }
 

@@ -3,10 +3,7 @@ package io.tenure.sim.world;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
-import io.tenure.api.etcd.model.EtcdModel;
-import io.tenure.api.etcd.model.EtcdReply;
 import io.tenure.api.etcd.model.RandomRequests;
-import io.tenure.api.etcd.model.RequestRules;
 import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.EmptyRequest;
@@ -16,6 +13,9 @@ import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.EtcdRules;
+import io.tenure.reference.Store;
 import io.tenure.sim.invariants.EtcdResponsesMatchTheLog;
 import io.tenure.sim.invariants.Roster;
 import io.tenure.sim.invariants.VersionsAreExact;
@@ -93,7 +93,7 @@ public final class SimEtcdClients {
         pauseNanosMax = (world.scenario().profile == null ? world.scenario().pace() * 40 : 300) * MILLI;
     }
 
-    private EtcdModel model() {
+    private Store model() {
         return world.committed().model().etcd();
     }
 
@@ -188,7 +188,7 @@ public final class SimEtcdClients {
             return;
         }
         Message request = requests.next();
-        boolean isTooLarge = RequestRules.canWrite(request) && request.getSerializedSize() > WRITE_BYTES_MAX;
+        boolean isTooLarge = EtcdRules.canWrite(request) && request.getSerializedSize() > WRITE_BYTES_MAX;
         if (!isTooLarge && !(request instanceof LeaseId && random.nextBoolean())) {
             send(port, METHODS.get(request.getClass()), request, reply -> followUp(port, request, reply));
         }
@@ -209,7 +209,7 @@ public final class SimEtcdClients {
         if (reply.isError()) {
             return;
         }
-        if (RequestRules.canWrite(request)) {
+        if (EtcdRules.canWrite(request)) {
             lastWriteAtNanos = world.now();
         } else if (request instanceof RangeRequest range && !range.getSerializable()) {
             lastReadAtNanos = world.now();

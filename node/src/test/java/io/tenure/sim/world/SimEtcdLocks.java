@@ -6,11 +6,11 @@ import static io.tenure.api.etcd.service.EtcdMessages.lease;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.call.EtcdMethod;
-import io.tenure.api.etcd.model.EtcdModel;
-import io.tenure.api.etcd.model.EtcdReply;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.LockResponse;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.Store;
 import io.tenure.security.Identity;
 import io.tenure.sim.invariants.Violation;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ final class SimEtcdLocks {
                 && !world.committed().roster().hasRemoved(port.node().id);
     }
 
-    private EtcdModel model() {
+    private Store model() {
         return world.committed().model().etcd();
     }
 

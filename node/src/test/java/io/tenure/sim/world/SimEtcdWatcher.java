@@ -2,13 +2,13 @@ package io.tenure.sim.world;
 
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
-import io.tenure.api.etcd.model.EtcdReply;
 import io.tenure.api.etcd.model.RandomRequests;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.WatchCancelRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.reference.EtcdReply;
 import io.tenure.sim.invariants.EtcdWatchMissesNothing;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -4,12 +4,13 @@ import io.tenure.api.etcd.exchange.Exchange;
 import io.tenure.api.etcd.state.View;
 import io.tenure.kv.store.RangeAt;
 import io.tenure.model.request.KeyInterval;
+import io.tenure.protocol.Limits;
 import io.tenure.stage.TurnBudget;
 import java.util.List;
 
 /** Returns the records of a range in key order, page by page, and counts its own memory for the client. */
 public final class RangeReader {
-    public static final int PAGE_KEYS = 1000;
+    public static final int PAGE_KEYS = Limits.KEYS_A_REQUEST_MAX;
 
     private final Exchange exchange;
     private final boolean withValues;

@@ -6,6 +6,7 @@ import io.tenure.api.http.connection.Json;
 import io.tenure.api.http.connection.Quota;
 import io.tenure.api.http.connection.Request;
 import io.tenure.api.http.connection.Response;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ChangesRequest;
 import io.tenure.protocol.proto.ClientRequest;
@@ -30,7 +31,7 @@ import tools.jackson.core.JsonGenerator;
 public final class ChangeListing {
     public static final int VALUE_BYTES_MAX = 4 << 10;
 
-    private static final int LIMIT_DEFAULT = 20;
+    private static final int LIMIT_DEFAULT = Limits.orShrunk(20, 3);
     private static final int LIMIT_MAX = 100;
     private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -33,7 +33,7 @@ public final class JsonObject {
      * The most JSON tokens in a body, enough for the largest transaction. It keeps a body of tiny values from growing
      * into a huge tree.
      */
-    private static final int TOKENS_MAX = 25 * Limits.KEYS_A_REQUEST_MAX;
+    private static final int TOKENS_MAX = 25_000;
 
     private static final int DEPTH_MAX = 8;
     /** This fits the largest value in Base64, and is far below Jackson's own limit. */

@@ -33,7 +33,7 @@ public final class Commands {
      * The word limit of commands without keys, such as COMMAND INFO. It is lower because their replies are built
      * without a pause.
      */
-    private static final int KEYLESS_WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
+    private static final int KEYLESS_WORDS_MAX = 2001;
 
     private static final Set<String> DELETIONS = Set.of("del", "unlink");
 

@@ -13,6 +13,9 @@ import io.tenure.api.etcd.proto.WatchCancelRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.EtcdRules;
+import io.tenure.reference.Store;
 import io.tenure.transport.Await;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,7 +33,7 @@ final class CheckedWatches {
     private final GrpcStream<WatchRequest, WatchResponse> stream;
     private final UnaryOperator<Message> toServer;
     private final UnaryOperator<Message> toModel;
-    private final EtcdModel model;
+    private final Store model;
     private final boolean isEtcd;
     private final Map<Long, WatchCreateRequest> watches = new TreeMap<>();
     private final Map<Long, Deque<Event>> dueEvents = new TreeMap<>();
@@ -39,7 +42,7 @@ final class CheckedWatches {
     private boolean mayLag;
 
     /** {@code revisions} is null for etcd, which counts as the model does. */
-    CheckedWatches(GrpcClient client, RevisionMap revisions, EtcdModel model) {
+    CheckedWatches(GrpcClient client, RevisionMap revisions, Store model) {
         this.model = model;
         stream = client.open(Rpc.WATCH, CallOptions.NONE);
         isEtcd = revisions == null;
@@ -59,7 +62,7 @@ final class CheckedWatches {
     List<WatchResponse> create(WatchCreateRequest watch) throws InterruptedException, TimeoutException {
         send(WatchRequest.newBuilder().setCreateRequest(watch));
         WatchResponse created = nextAnswer();
-        assertThat(created.getCancelReason()).as("%s", this).isEqualTo(RequestRules.refusal(watch, watches.keySet()));
+        assertThat(created.getCancelReason()).as("%s", this).isEqualTo(EtcdRules.refusal(watch, watches.keySet()));
         long start = watch.getStartRevision();
         if (created.getCanceled()) {
             return List.of(created);

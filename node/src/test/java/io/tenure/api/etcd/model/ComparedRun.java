@@ -20,6 +20,11 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.reference.Differences;
+import io.tenure.reference.EtcdEvaluation;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.EtcdRules;
+import io.tenure.reference.Store;
 import io.tenure.transport.Await;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,19 +42,13 @@ import java.util.stream.Stream;
 final class ComparedRun {
     private static final List<Long> LEASES = List.of(1L, 2L, -5L, Long.MAX_VALUE, Long.MIN_VALUE);
     private static final List<ByteString> VALUES = List.of(
-            ByteString.EMPTY,
-            EtcdModel.ZERO_BYTE,
-            text("1"),
-            text("10"),
-            text("a b\n\\"),
-            text("\u00e4"),
-            hex("ff20c3"));
+            ByteString.EMPTY, Store.ZERO_BYTE, text("1"), text("10"), text("a b\n\\"), text("\u00e4"), hex("ff20c3"));
     private static final ByteString LONGEST_KEY = text("a" + "x".repeat(Differences.KEY_BYTES_MAX - 1));
     private static final List<ByteString> PLAIN_KEYS = Stream.of("a", "a\0", "a/b", "a0", "b c\n", "c")
             .map(ComparedRun::text)
             .toList();
     private static final List<ByteString> ODD_KEYS = List.of(
-            EtcdModel.ZERO_BYTE,
+            Store.ZERO_BYTE,
             hex("0000"),
             text("\uff21"),
             hex("f0908080"),
@@ -69,7 +68,7 @@ final class ComparedRun {
     private final RandomGenerator random;
     private final GrpcClient etcd;
     private final List<GrpcClient> nodes;
-    private final EtcdModel model = new EtcdModel();
+    private final Store model = new Store();
     private final RandomRequests requests;
     private final RevisionMap revisions;
     private final List<CheckedWatches> etcdStreams = new ArrayList<>();
@@ -89,7 +88,7 @@ final class ComparedRun {
                 .limit(1 + random.nextInt(5))
                 .forEach(at -> keys.add(ODD_KEYS.get(at)));
         List<ByteString> otherKeys = new ArrayList<>(ODD_KEYS);
-        otherKeys.addAll(Collections.nCopies(ODD_KEYS.size(), EtcdModel.ZERO_BYTE));
+        otherKeys.addAll(Collections.nCopies(ODD_KEYS.size(), Store.ZERO_BYTE));
         RandomRequests.Parts parts = new RandomRequests.Parts(
                 keys, otherKeys, this::drawValue, LEASES, List.of(3600L, 86_400L, 9_000_000_000L));
         requests = new RandomRequests(random, parts, model, () -> revision);
@@ -161,7 +160,7 @@ final class ComparedRun {
 
     private void compare(Message request) throws InterruptedException, TimeoutException {
         List<String> refusals = Differences.refusals(request);
-        Evaluation expected = refusals.isEmpty() ? new Evaluation(model, request, revision) : null;
+        EtcdEvaluation expected = refusals.isEmpty() ? new EtcdEvaluation(model, request, revision) : null;
         refusals = expected == null ? refusals : Differences.refusals(expected.change());
         if (!refusals.isEmpty()) {
             assertThat(callNode(request).toString())
@@ -204,7 +203,7 @@ final class ComparedRun {
     }
 
     private EtcdReply callNode(Message request) {
-        if (RequestRules.isSerializable(request)) {
+        if (EtcdRules.isSerializable(request)) {
             catchUp();
         }
         return call(nodes.get(node), revisions.toServer(request));
@@ -243,8 +242,8 @@ final class ComparedRun {
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
                 .setTTL(List.of(Long.MIN_VALUE, -1L, 0L, 1L, 2L, 3L).get(random.nextInt(6)))
                 .build();
-        LeaseResponse expected =
-                (LeaseResponse) new Evaluation(model, request, revision).reply().response();
+        LeaseResponse expected = (LeaseResponse)
+                new EtcdEvaluation(model, request, revision).reply().response();
         for (GrpcClient server : List.of(etcd, nodes.get(node))) {
             LeaseResponse granted = server.await(Rpc.LEASE_GRANT, request);
             assertThat(granted.getID()).isPositive();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.reference.Differences;
+import io.tenure.reference.EtcdReply;
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
 import java.nio.file.Path;

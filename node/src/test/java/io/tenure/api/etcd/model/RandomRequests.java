@@ -15,6 +15,8 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
+import io.tenure.reference.EtcdEvaluation;
+import io.tenure.reference.Store;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -43,17 +45,17 @@ public final class RandomRequests {
 
     private final RandomGenerator random;
     private final Parts parts;
-    private final EtcdModel model;
+    private final Store model;
     private final LongSupplier present;
 
-    public RandomRequests(RandomGenerator random, Parts parts, EtcdModel model, LongSupplier present) {
+    public RandomRequests(RandomGenerator random, Parts parts, Store model, LongSupplier present) {
         this.random = random;
         this.parts = parts;
         this.model = model;
         this.present = present;
     }
 
-    /** Returns a request that {@link Evaluation} knows. */
+    /** Returns a request that {@link EtcdEvaluation} knows. */
     public Message next() {
         int choice = random.nextInt(100);
         if (choice < 20) {
@@ -250,8 +252,8 @@ public final class RandomRequests {
     private ByteString end(ByteString key) {
         return switch (random.nextInt(8)) {
             case 0, 1 -> ByteString.EMPTY;
-            case 2, 3 -> EtcdModel.ZERO_BYTE;
-            case 4 -> pick(parts.keys()).concat(EtcdModel.ZERO_BYTE);
+            case 2, 3 -> Store.ZERO_BYTE;
+            case 4 -> pick(parts.keys()).concat(Store.ZERO_BYTE);
             case 5 -> key.isEmpty() ? key : ByteString.copyFrom(new byte[] {(byte) (key.byteAt(0) + 1)});
             default -> keyToRead();
         };

@@ -10,6 +10,7 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.reference.EtcdReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

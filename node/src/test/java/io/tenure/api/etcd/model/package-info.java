@@ -1,5 +1,5 @@
 /**
- * A plain model of etcd 3.5 and random requests for it. The simulator holds the etcd port to this model, and
- * {@code EtcdComparisonTest} holds both to a real etcd. It shares only the messages with the product.
+ * Random requests of etcd 3.5. {@code EtcdComparisonTest} sends them to the model in {@code io.tenure.reference}, to
+ * the etcd port and to a real etcd.
  */
 package io.tenure.api.etcd.model;

@@ -1,4 +1,4 @@
-package io.tenure.api.etcd.model;
+package io.tenure.reference;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -24,50 +24,77 @@ import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.ResponseOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
+import io.tenure.protocol.proto.KeyVersion;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What etcd does with one request at one revision of an {@link EtcdModel}, which stays unchanged. The writes get the
- * next revision. A {@code LeaseId} is a revocation, and an {@code EmptyRequest} lists the leases.
+ * What etcd does with one request at one revision of a {@link Store}, which stays unchanged. The writes get the next
+ * revision. A {@code LeaseId} is a revocation, and an {@code EmptyRequest} lists the leases.
  */
-public final class Evaluation {
+public final class EtcdEvaluation {
     private static final long LEASE_SECONDS_MIN = 2;
 
     /** The revisions that a Range may name. */
     public record Bounds(long oldest, long newest) {}
 
-    private final EtcdModel model;
+    private final Store model;
     private final long revision;
     private final Bounds readable;
     private final NavigableMap<ByteString, Kv> before;
     private final NavigableMap<ByteString, Kv> keys;
-    private final EtcdModel.Change change = new EtcdModel.Change();
+    private final Store.Change change = new Store.Change();
+    private final Set<ByteString> keepingLifetime = new HashSet<>();
     private final EtcdReply reply;
+    private ByteString rangeStart;
 
-    public Evaluation(EtcdModel model, Message request, long revision) {
+    public EtcdEvaluation(Store model, Message request, long revision) {
         this(model, request, revision, new Bounds(model.compactedAt(revision), revision));
     }
 
-    public Evaluation(EtcdModel model, Message request, long revision, Bounds readable) {
+    public EtcdEvaluation(Store model, Message request, long revision, Bounds readable) {
         this.model = model;
         this.revision = revision;
         this.readable = readable;
         before = model.keysAt(revision);
         keys = new TreeMap<>(before);
-        reply = RequestRules.refusal(request).or(() -> refusal(request)).orElseGet(() -> EtcdReply.of(run(request)));
+        reply = EtcdRules.refusal(request).or(() -> refusal(request)).orElseGet(() -> EtcdReply.of(run(request)));
     }
 
     public EtcdReply reply() {
         return reply;
     }
 
-    public EtcdModel.Change change() {
+    public Store.Change change() {
         return change;
+    }
+
+    /** Returns the change with the lifetimes. Only a put with {@code ignore_lease} keeps a TTL. */
+    public Effect effect() {
+        Map<ByteString, KeyVersion> after = new LinkedHashMap<>();
+        for (Event event : change.events()) {
+            Kv kv = event.getKv();
+            long deadline = keepingLifetime.contains(kv.getKey())
+                    ? model.version(kv.getKey(), revision).getDeadlineMillis()
+                    : -1000 * model.leaseSeconds(kv.getLease(), revision);
+            KeyVersion.Builder version = KeyVersion.newBuilder();
+            if (event.getType() == Event.EventType.PUT) {
+                version.setValue(kv.getValue())
+                        .setRevision(revision + 1)
+                        .setLease(kv.getLease())
+                        .setDeadlineMillis(deadline);
+            }
+            after.put(kv.getKey(), version.build());
+        }
+        return new Effect(after, change.leaseSeconds(), change.compactions(), rangeStart);
     }
 
     private Optional<EtcdReply> refusal(Message request) {
@@ -123,7 +150,7 @@ public final class Evaluation {
     /** Returns the operations of one type that a Txn runs, in their order. */
     private <T> Stream<T> chosen(TxnRequest txn, Class<T> type) {
         return branch(txn).stream()
-                .map(RequestRules::requestOf)
+                .map(EtcdRules::requestOf)
                 .flatMap(each -> each instanceof TxnRequest nested
                         ? chosen(nested, type)
                         : Stream.of(each).filter(type::isInstance).map(type::cast));
@@ -134,12 +161,14 @@ public final class Evaluation {
     }
 
     private boolean succeeds(TxnRequest txn) {
-        return txn.getCompareList().stream().allMatch(compare -> {
-            List<Kv> found = select(before, compare.getKey(), compare.getRangeEnd());
-            return found.isEmpty()
-                    ? compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, Kv.getDefaultInstance())
-                    : found.stream().allMatch(kv -> holds(compare, kv));
-        });
+        return txn.getCompareList().stream()
+                .allMatch(compare -> holds(compare, select(before, compare.getKey(), compare.getRangeEnd())));
+    }
+
+    static boolean holds(Compare compare, List<Kv> found) {
+        return found.isEmpty()
+                ? compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, Kv.getDefaultInstance())
+                : found.stream().allMatch(kv -> holds(compare, kv));
     }
 
     private static boolean holds(Compare compare, Kv kv) {
@@ -147,7 +176,7 @@ public final class Evaluation {
             case VERSION -> Long.compare(kv.getVersion(), compare.getVersion());
             case CREATE -> Long.compare(kv.getCreateRevision(), compare.getCreateRevision());
             case MOD -> Long.compare(kv.getModRevision(), compare.getModRevision());
-            case VALUE -> EtcdModel.ORDER.compare(kv.getValue(), compare.getValue());
+            case VALUE -> Store.ORDER.compare(kv.getValue(), compare.getValue());
             case LEASE -> Long.compare(kv.getLease(), compare.getLease());
             case UNRECOGNIZED -> 0;
         };
@@ -162,7 +191,7 @@ public final class Evaluation {
 
     private static List<Kv> select(NavigableMap<ByteString, Kv> state, ByteString start, ByteString end) {
         return state.values().stream()
-                .filter(kv -> EtcdModel.selects(start, end, kv.getKey()))
+                .filter(kv -> Store.selects(start, end, kv.getKey()))
                 .toList();
     }
 
@@ -230,12 +259,16 @@ public final class Evaluation {
 
     private PutResponse put(PutRequest put) {
         Kv old = keys.get(put.getKey());
-        Event event = EtcdModel.putEvent(
+        rangeStart = null;
+        Event event = Store.putEvent(
                 revision + 1,
                 put.getKey(),
                 put.getIgnoreValue() ? old.getValue() : put.getValue(),
                 put.getIgnoreLease() ? old.getLease() : put.getLease(),
                 old);
+        if (put.getIgnoreLease()) {
+            keepingLifetime.add(put.getKey());
+        }
         keys.put(put.getKey(), event.getKv());
         change.events().add(event);
         PutResponse.Builder response = PutResponse.newBuilder().setHeader(header());
@@ -244,6 +277,7 @@ public final class Evaluation {
 
     private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
         List<Kv> found = select(keys, request.getKey(), request.getRangeEnd());
+        rangeStart = change.events().isEmpty() ? request.getKey() : null;
         found.forEach(this::delete);
         return DeleteRangeResponse.newBuilder()
                 .setHeader(header())
@@ -254,7 +288,7 @@ public final class Evaluation {
 
     private void delete(Kv kv) {
         keys.remove(kv.getKey());
-        change.events().add(EtcdModel.deleteEvent(revision + 1, kv));
+        change.events().add(Store.deleteEvent(revision + 1, kv));
     }
 
     private RangeResponse range(RangeRequest range) {
@@ -295,13 +329,13 @@ public final class Evaluation {
             case VERSION -> Comparator.comparingLong(Kv::getVersion);
             case CREATE -> Comparator.comparingLong(Kv::getCreateRevision);
             case MOD -> Comparator.comparingLong(Kv::getModRevision);
-            case VALUE -> Comparator.comparing(Kv::getValue, EtcdModel.ORDER);
-            default -> Comparator.comparing(Kv::getKey, EtcdModel.ORDER);
+            case VALUE -> Comparator.comparing(Kv::getValue, Store.ORDER);
+            default -> Comparator.comparing(Kv::getKey, Store.ORDER);
         };
         return switch (range.getSortOrder()) {
             case NONE, ASCEND -> ascending;
             case DESCEND -> ascending.reversed();
-            case UNRECOGNIZED -> Comparator.comparing(Kv::getKey, EtcdModel.ORDER);
+            case UNRECOGNIZED -> Comparator.comparing(Kv::getKey, Store.ORDER);
         };
     }
 }

@@ -1,4 +1,4 @@
-package io.tenure.api.etcd.model;
+package io.tenure.reference;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The requests that etcd refuses in any state. Each method returns the first error, if there is one. */
-public final class RequestRules {
+public final class EtcdRules {
     private static final int OPERATIONS_MAX = 1024;
     private static final int WRITE_BYTES_MAX = 3 << 19;
     private static final long LEASE_SECONDS_MAX = 9_000_000_000L;
@@ -52,12 +52,12 @@ public final class RequestRules {
         private void addPut(ByteString key) {
             hasDuplicate |= !puts.add(key)
                     || deletes.stream()
-                            .anyMatch(delete -> !delete.getRangeEnd().equals(EtcdModel.ZERO_BYTE)
-                                    && EtcdModel.selects(delete.getKey(), delete.getRangeEnd(), key));
+                            .anyMatch(delete -> !delete.getRangeEnd().equals(Store.ZERO_BYTE)
+                                    && Store.selects(delete.getKey(), delete.getRangeEnd(), key));
         }
     }
 
-    private RequestRules() {}
+    private EtcdRules() {}
 
     public static Optional<EtcdReply> refusal(Message request) {
         if (request instanceof LeaseGrantRequest grant && grant.getTTL() > LEASE_SECONDS_MAX) {
@@ -72,7 +72,7 @@ public final class RequestRules {
     /** Whether a request has a put or a delete in any branch. */
     public static boolean canWrite(Message request) {
         return request instanceof TxnRequest txn
-                ? operations(txn).anyMatch(RequestRules::canWrite)
+                ? operations(txn).anyMatch(EtcdRules::canWrite)
                 : request instanceof PutRequest || request instanceof DeleteRangeRequest;
     }
 
@@ -84,12 +84,12 @@ public final class RequestRules {
     }
 
     /** Returns the requests of both branches. An operation without a request stands for itself. */
-    static Stream<Message> operations(TxnRequest txn) {
+    public static Stream<Message> operations(TxnRequest txn) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .map(RequestRules::requestOf);
+                .map(EtcdRules::requestOf);
     }
 
-    static Message requestOf(RequestOp op) {
+    public static Message requestOf(RequestOp op) {
         return op.getAllFields().values().stream()
                 .map(Message.class::cast)
                 .findAny()
@@ -135,8 +135,8 @@ public final class RequestRules {
 
     /** Returns why a stream whose watches have these IDs refuses another, or an empty text. */
     public static String refusal(WatchCreateRequest watch, Set<Long> ids) {
-        ByteString start = watch.getKey().isEmpty() ? EtcdModel.ZERO_BYTE : watch.getKey();
-        if (!EtcdModel.selects(start, watch.getRangeEnd(), start)) {
+        ByteString start = watch.getKey().isEmpty() ? Store.ZERO_BYTE : watch.getKey();
+        if (!Store.selects(start, watch.getRangeEnd(), start)) {
             return "mvcc: watcher range is empty";
         }
         return watch.getWatchId() != 0 && ids.contains(watch.getWatchId())

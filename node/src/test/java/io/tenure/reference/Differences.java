@@ -1,4 +1,4 @@
-package io.tenure.api.etcd.model;
+package io.tenure.reference;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * methods have the requests that only etcd accepts. The other differences are these:
  *
  * <ul>
- *   <li>Revisions have gaps, and leases and compactions use some, so {@link RevisionMap} compares only their order.
+ *   <li>Revisions have gaps, and leases and compactions use some, so {@code RevisionMap} compares only their order.
  *   <li>Events may be grouped into other responses, so only the events of each watch are compared.
  *   <li>A watch from a future revision holds back the progress of its stream. etcd reports earlier revisions.
  *   <li>A progress request is always answered. etcd drops it while a watch lags, or was canceled as compacted.
@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Differences {
-    static final int KEY_BYTES_MAX = 4096;
-    static final ByteString FIRST_HIDDEN_KEY =
+    public static final int KEY_BYTES_MAX = 4096;
+    public static final ByteString FIRST_HIDDEN_KEY =
             ByteString.fromHex("ff".repeat(8)).concat(ByteString.copyFromUtf8("tenure/"));
 
     private static final int ENTRY_BYTES_MAX = (3 << 19) + KEY_BYTES_MAX;
@@ -39,6 +39,10 @@ public final class Differences {
      * with a text that contains one of these.
      */
     public static List<String> refusals(Message request) {
+        return refusals(request, KEY_BYTES_MAX);
+    }
+
+    public static List<String> refusals(Message request, int keyBytesMax) {
         List<String> texts = new ArrayList<>();
         if (request instanceof RangeRequest range
                 && range.getSortOrder() != RangeRequest.SortOrder.UNRECOGNIZED
@@ -49,21 +53,20 @@ public final class Differences {
         if (request instanceof TxnRequest txn && putsAndDeletesOneKey(txn)) {
             texts.add("duplicate key given in txn request");
         }
-        if (all(request, PutRequest.class).anyMatch(put -> put.getKey().size() > KEY_BYTES_MAX)) {
-            texts.add(Integer.toString(KEY_BYTES_MAX));
+        if (all(request, PutRequest.class).anyMatch(put -> put.getKey().size() > keyBytesMax)) {
+            texts.add(Integer.toString(keyBytesMax));
         }
-        if (all(request, PutRequest.class)
-                .anyMatch(put -> EtcdModel.ORDER.compare(put.getKey(), FIRST_HIDDEN_KEY) >= 0)) {
+        if (all(request, PutRequest.class).anyMatch(put -> Store.ORDER.compare(put.getKey(), FIRST_HIDDEN_KEY) >= 0)) {
             texts.add("reserved for the etcd port");
         }
         if (!texts.isEmpty()) {
-            RequestRules.refusal(request).ifPresent(ofEtcd -> texts.add(ofEtcd.error()));
+            EtcdRules.refusal(request).ifPresent(ofEtcd -> texts.add(ofEtcd.error()));
         }
         return texts;
     }
 
     /** Like {@link #refusals(Message)}. A log entry also contains the values that {@code ignore_value} keeps. */
-    static List<String> refusals(EtcdModel.Change change) {
+    public static List<String> refusals(Store.Change change) {
         long bytes = change.events().stream()
                 .mapToLong(event -> (long) event.getKv().getKey().size()
                         + event.getKv().getValue().size())
@@ -77,8 +80,7 @@ public final class Differences {
      */
     private static boolean putsAndDeletesOneKey(TxnRequest txn) {
         for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
-            List<Message> requests =
-                    branch.stream().map(RequestRules::requestOf).toList();
+            List<Message> requests = branch.stream().map(EtcdRules::requestOf).toList();
             for (int i = 0; i < requests.size(); i++) {
                 if (requests.get(i) instanceof TxnRequest nested && putsAndDeletesOneKey(nested)) {
                     return true;
@@ -96,12 +98,12 @@ public final class Differences {
     private static boolean deletesWhatIsPut(Message deletes, Message puts) {
         return all(deletes, DeleteRangeRequest.class)
                 .anyMatch(delete -> all(puts, PutRequest.class)
-                        .anyMatch(put -> EtcdModel.selects(delete.getKey(), delete.getRangeEnd(), put.getKey())));
+                        .anyMatch(put -> Store.selects(delete.getKey(), delete.getRangeEnd(), put.getKey())));
     }
 
-    private static <T> Stream<T> all(Message request, Class<T> type) {
+    public static <T> Stream<T> all(Message request, Class<T> type) {
         return request instanceof TxnRequest txn
-                ? RequestRules.operations(txn).flatMap(each -> all(each, type))
+                ? EtcdRules.operations(txn).flatMap(each -> all(each, type))
                 : type.isInstance(request) ? Stream.of(type.cast(request)) : Stream.empty();
     }
 }

@@ -1,18 +1,26 @@
-package io.tenure.api.etcd.model;
+package io.tenure.reference;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.PastChange;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** etcd's keys, leases and compaction mark at every revision. Revisions may have gaps, and must not decrease. */
-public final class EtcdModel {
+/**
+ * The keys, leases and compaction mark at every revision, and the users. Revisions may have gaps, and must not
+ * decrease. A key's deadline is 0 if it lives forever, or else its expiry time. A key that is kept or attached to a
+ * lease has the negative TTL as its deadline.
+ */
+public final class Store {
     public static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     public static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
     public static final long NEVER_COMPACTED = -1;
@@ -34,9 +42,16 @@ public final class EtcdModel {
         }
     }
 
+    /** Who has granted a lease, and when it ends unless it is renewed. */
+    public record Grant(String owner, long endMillis) {}
+
     /** A deleted key has version 0. */
     private final NavigableMap<ByteString, TreeMap<Long, Kv>> keys = new TreeMap<>(ORDER);
 
+    private final Map<ByteString, TreeMap<Long, Long>> deadlines = new HashMap<>();
+    private final TreeMap<Long, List<PastChange>> history = new TreeMap<>();
+    private final Map<String, User> users = new TreeMap<>();
+    private final Map<Long, Grant> grants = new HashMap<>();
     private final Map<Long, TreeMap<Long, Long>> leaseSeconds = new TreeMap<>();
     private final TreeMap<Long, Long> compactions = new TreeMap<>(Map.of(0L, NEVER_COMPACTED));
     private final TreeMap<Long, Change> changes = new TreeMap<>();
@@ -55,7 +70,7 @@ public final class EtcdModel {
     }
 
     /** Returns the event of a put. {@code before} is null if the key is absent. */
-    static Event putEvent(long revision, ByteString key, ByteString value, long lease, Kv before) {
+    public static Event putEvent(long revision, ByteString key, ByteString value, long lease, Kv before) {
         Event.Builder event = Event.newBuilder()
                 .setKv(Kv.newBuilder()
                         .setKey(key)
@@ -67,7 +82,7 @@ public final class EtcdModel {
         return (before == null ? event : event.setPrevKv(before)).build();
     }
 
-    static Event deleteEvent(long revision, Kv before) {
+    public static Event deleteEvent(long revision, Kv before) {
         return Event.newBuilder()
                 .setType(Event.EventType.DELETE)
                 .setKv(Kv.newBuilder().setKey(before.getKey()).setModRevision(revision))
@@ -75,11 +90,66 @@ public final class EtcdModel {
                 .build();
     }
 
-    public void put(long revision, ByteString key, ByteString value, long lease) {
+    /** Writes or deletes a key, or changes only its lifetime, which keeps its revision and has no event. */
+    public void apply(PastChange change) {
+        long revision = change.getRevision();
+        switch (change.getKind()) {
+            case WRITTEN -> put(revision, change.getKey(), change.getValue(), change.getLease());
+            case DELETED, EXPIRED -> delete(revision, change.getKey());
+            default -> {}
+        }
+        deadlines.computeIfAbsent(change.getKey(), _ -> new TreeMap<>()).put(revision, change.getDeadlineMillis());
+        history.computeIfAbsent(revision, _ -> new ArrayList<>()).add(change);
+    }
+
+    /** Replaces the estimate of a key's present expiry time with the time that the cluster has chosen. */
+    public void correctDeadline(ByteString key, long millis) {
+        deadlines.get(key).put(deadlines.get(key).lastKey(), millis);
+    }
+
+    /** Returns the last revision up to this one that has changed a key or its lifetime, or 0. */
+    public long touchedAt(ByteString key, long revision) {
+        Long touched = deadlines.containsKey(key) ? deadlines.get(key).floorKey(revision) : null;
+        return touched == null ? 0 : touched;
+    }
+
+    /** Returns a key as Tenure's own requests see it. An absent key has no value. */
+    public KeyVersion version(ByteString key, long revision) {
+        Kv kv = find(key, revision);
+        long touched = touchedAt(key, revision);
+        return kv == null
+                ? KeyVersion.getDefaultInstance()
+                : KeyVersion.newBuilder()
+                        .setValue(kv.getValue())
+                        .setRevision(kv.getModRevision())
+                        .setDeadlineMillis(touched == 0 ? 0 : deadlines.get(key).get(touched))
+                        .setLease(kv.getLease())
+                        .build();
+    }
+
+    /** Returns the changes of a range after one revision and up to another, the oldest first. */
+    public List<PastChange> history(KeySpan span, long after, long upTo) {
+        return history.subMap(Math.min(after, upTo), false, upTo, true).values().stream()
+                .flatMap(List::stream)
+                .filter(change -> Scans.contains(span, change.getKey()))
+                .toList();
+    }
+
+    /** The users by name, which the caller may change. */
+    public Map<String, User> users() {
+        return users;
+    }
+
+    /** The latest grant or renewal of each lease, which the caller may change. */
+    public Map<Long, Grant> grants() {
+        return grants;
+    }
+
+    private void put(long revision, ByteString key, ByteString value, long lease) {
         add(revision, putEvent(revision, key, value, lease, find(key, revision)));
     }
 
-    public void delete(long revision, ByteString key) {
+    private void delete(long revision, ByteString key) {
         Kv before = find(key, revision);
         if (before != null) {
             add(revision, deleteEvent(revision, before));
@@ -106,7 +176,7 @@ public final class EtcdModel {
         return changes.computeIfAbsent(revision, _ -> new Change());
     }
 
-    void apply(long revision, Change change) {
+    public void apply(long revision, Change change) {
         change.events().forEach(event -> add(revision, event));
         change.leaseSeconds().forEach((id, seconds) -> setLease(revision, id, seconds));
         change.compactions().forEach(mark -> compact(revision, mark));

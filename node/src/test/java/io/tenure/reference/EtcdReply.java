@@ -1,4 +1,4 @@
-package io.tenure.api.etcd.model;
+package io.tenure.reference;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -23,9 +23,9 @@ public record EtcdReply(Message response, String error) {
     /** The only error after which a write may have been made. */
     public static final EtcdReply TIMED_OUT = refusal("UNAVAILABLE", "request timed out");
 
-    static final EtcdReply LEASE_NOT_FOUND = refusal("NOT_FOUND", "requested lease not found");
-    static final EtcdReply KEY_NOT_FOUND = invalid("key not found");
-    static final EtcdReply DUPLICATE_KEY = invalid("duplicate key given in txn request");
+    public static final EtcdReply LEASE_NOT_FOUND = refusal("NOT_FOUND", "requested lease not found");
+    public static final EtcdReply KEY_NOT_FOUND = invalid("key not found");
+    public static final EtcdReply DUPLICATE_KEY = invalid("duplicate key given in txn request");
 
     private static final int TEXT_CHARS_MAX = 3000;
 
@@ -37,11 +37,11 @@ public record EtcdReply(Message response, String error) {
         return new EtcdReply(null, code + ": " + text);
     }
 
-    static EtcdReply refusal(String code, String text) {
+    public static EtcdReply refusal(String code, String text) {
         return ofError(code, "etcdserver: " + text);
     }
 
-    static EtcdReply invalid(String text) {
+    public static EtcdReply invalid(String text) {
         return refusal("INVALID_ARGUMENT", text);
     }
 
@@ -68,8 +68,7 @@ public record EtcdReply(Message response, String error) {
                     .clearHeader()
                     .setTTL(lease.getGrantedTTL() > 0 && lease.getTTL() <= lease.getGrantedTTL() ? 0 : lease.getTTL())
                     .clearKeys()
-                    .addAllKeys(
-                            lease.getKeysList().stream().sorted(EtcdModel.ORDER).toList())
+                    .addAllKeys(lease.getKeysList().stream().sorted(Store.ORDER).toList())
                     .build());
         } else if (response instanceof LeaseLeasesResponse list) {
             return of(LeaseLeasesResponse.newBuilder()
@@ -85,12 +84,12 @@ public record EtcdReply(Message response, String error) {
                         part -> part instanceof ResponseHeader header ? header(header.getRevision()) : part));
     }
 
-    static ResponseHeader header(long revision) {
+    public static ResponseHeader header(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
     /** Passes a message and all messages within it through {@code change}, the innermost first. */
-    static Message rewrite(Message message, UnaryOperator<Message> change) {
+    public static Message rewrite(Message message, UnaryOperator<Message> change) {
         Message.Builder copy = message.toBuilder();
         message.getAllFields().forEach((field, value) -> {
             if (value instanceof Message inner) {

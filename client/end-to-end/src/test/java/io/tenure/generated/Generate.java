@@ -1,0 +1,113 @@
+package io.tenure.generated;
+
+import io.tenure.protocol.Limits;
+import io.tenure.testing.AsciiClassPath;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** The command behind {@code generate.sh}, which describes the options. */
+public final class Generate {
+    static final String SUCCEEDED = "Calls with a successful result: ";
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "--seeds",
+            "1",
+            "--from",
+            "0",
+            "--seed",
+            "",
+            "--steps",
+            "120",
+            "--only",
+            "",
+            "--shrink-seconds",
+            "60",
+            "--keep-going",
+            "0");
+
+    private Generate() {}
+
+    public static void main(String[] words) throws IOException, InterruptedException {
+        if (!Boolean.getBoolean(Limits.SHRUNK_PROPERTY)) {
+            Process child = inShrunkJvm(words).inheritIO().start();
+            Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
+            System.exit(child.waitFor());
+        }
+        Map<String, String> options = new HashMap<>(DEFAULTS);
+        for (int i = 0; i < words.length; i += 2) {
+            if (i + 1 == words.length || options.replace(words[i], words[i + 1]) == null) {
+                System.err.println(
+                        "Each option needs a value, and must be one of " + new TreeSet<>(DEFAULTS.keySet()) + ".");
+                System.exit(2);
+            }
+        }
+        System.exit(run(options));
+    }
+
+    /** The limits are constants, so only a new JVM can have other ones. */
+    static ProcessBuilder inShrunkJvm(String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-D" + Limits.SHRUNK_PROPERTY + "=true",
+                "-ea",
+                "-Xmx1g",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
+                "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                AsciiClassPath.get(),
+                Generate.class.getName()));
+        command.addAll(List.of(words));
+        return new ProcessBuilder(command);
+    }
+
+    private static int run(Map<String, String> options) throws IOException {
+        Predicate<String> isChosen = Pattern.compile(options.get("--only")).asPredicate();
+        List<Call> calls =
+                Calls.ALL.stream().filter(call -> isChosen.test(call.name())).toList();
+        if (calls.isEmpty()) {
+            System.err.println("--only matches none of "
+                    + Calls.ALL.stream().map(Call::name).toList() + ".");
+            return 2;
+        }
+        long from = Long.parseLong(options.get(options.get("--seed").isEmpty() ? "--from" : "--seed"));
+        long seeds = Long.parseLong(options.get("--seeds"));
+        Set<String> succeeded = new TreeSet<>();
+        int failures = 0;
+        for (long seed = from;
+                seed < from + seeds
+                        && (failures == 0 || options.get("--keep-going").equals("1"));
+                seed++) {
+            Optional<Sequence.Failure> failure = Sequence.of(seed, Integer.parseInt(options.get("--steps")), calls)
+                    .run(succeeded);
+            if (failure.isPresent()) {
+                System.out.println("Seed " + seed + " has failed in step "
+                        + failure.get().sequence().steps().size() + ".");
+                Sequence.Failure shrunk = Sequence.shrink(
+                        failure.get(), Duration.ofSeconds(Long.parseLong(options.get("--shrink-seconds"))));
+                System.out.println(
+                        "These commands fail on " + shrunk.sequence().nodes() + " node(s) with " + Cluster.SIZES + ":");
+                shrunk.commands().forEach(System.out::println);
+                shrunk.cause().printStackTrace(System.out);
+                failures++;
+            }
+        }
+        System.out.println(SUCCEEDED + String.join(", ", succeeded));
+        System.out.println(failures == 0 ? seeds + " seed(s) have passed." : failures + " seed(s) have failed.");
+        return Math.min(failures, 1);
+    }
+}

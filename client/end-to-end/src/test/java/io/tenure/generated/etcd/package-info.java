@@ -1,0 +1,2 @@
+/** The calls of the etcd port. */
+package io.tenure.generated.etcd;

@@ -1,0 +1,117 @@
+package io.tenure.generated.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.DeniedException;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.StepResult;
+import io.tenure.client.Transaction;
+import io.tenure.client.Versioned;
+import io.tenure.client.WriteResult;
+import io.tenure.generated.Call;
+import io.tenure.generated.Run;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.StepReply;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.random.RandomTransactions;
+import java.lang.reflect.Constructor;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Generated transactions through {@code execute}, also with the steps that only the ports of a node build. */
+public final class SdkTransactions {
+    public static final List<Call> ALL = List.of(
+            new Call("sdk execute", 30, run -> execute(run, new RandomTransactions(run.draw()).next())),
+            new Call("sdk execute expiry", 1, SdkTransactions::expire));
+
+    private SdkTransactions() {}
+
+    private static void execute(Run run, TransactionRequest request) throws ReflectiveOperationException {
+        Constructor<Transaction> ofWire = Transaction.class.getDeclaredConstructor(TransactionRequest.class);
+        ofWire.setAccessible(true);
+        Transaction transaction = ofWire.newInstance(request);
+        run.say("client.execute(" + EtcdReply.describe(request) + ")");
+        check(run, "sdk execute", request, () -> run.sdk().execute(transaction));
+    }
+
+    /** Makes a call that means this transaction, and compares its result or its refusal. */
+    public static Run.Verdict check(Run run, String name, TransactionRequest meaning, Supplier<WriteResult> call) {
+        WriteResult result;
+        try {
+            result = call.get();
+        } catch (InvalidRequestException e) {
+            Run.Verdict verdict = run.evaluate(meaning);
+            assertThat(e instanceof DeniedException ? verdict.isDenied() : verdict.isInvalid())
+                    .as("the model agrees with %s", e)
+                    .isTrue();
+            return verdict;
+        }
+        Run.Verdict verdict = run.expect(meaning);
+        TransactionReply expected = verdict.reply();
+        assertThat(verdict.isRefused())
+                .as("%s was accepted, but the model says %s", result, verdict)
+                .isFalse();
+        assertThat(List.of(result.held(), result.changed(), result.steps().size()))
+                .as("held, changed and the number of steps")
+                .isEqualTo(List.of(expected.getHeld(), expected.getChanged(), expected.getStepsCount()));
+        if (!result.held()) {
+            assertThat(result.conflict().orElseThrow().position())
+                    .as("the failed position")
+                    .isEqualTo(expected.getFailedAt());
+            compare(result.conflict().orElseThrow().found(), expected.getFailedKey());
+            return verdict;
+        } else if (result.changed()) {
+            assertThat(result.index()).as("the index").isBetween(run.lastRevision(), run.newest());
+        }
+        for (int i = 0; i < expected.getStepsCount(); i++) {
+            compare(run, i, result.steps().get(i), expected.getSteps(i));
+        }
+        run.succeeded(name);
+        return verdict;
+    }
+
+    private static void compare(Run run, int position, StepResult actual, StepReply expected) {
+        assertThat(List.of(
+                        actual.skipped(),
+                        actual.changed(),
+                        actual.revision(),
+                        actual.number(),
+                        actual.lease().orElse(0),
+                        actual.previous().isPresent()))
+                .as("skipped, changed, revision, number, lease and previous of step %d", position)
+                .isEqualTo(List.of(
+                        expected.getSkipped(),
+                        expected.getChanged(),
+                        expected.getRevision(),
+                        expected.getNumber(),
+                        expected.getLease(),
+                        expected.hasPrevious()));
+        actual.previous().ifPresent(previous -> compare(previous, expected.getPrevious()));
+        long leftMillis = expected.getDeadlineMillis() == 0 ? 0 : expected.getDeadlineMillis() - run.nowMillis();
+        assertThat(actual.timeToLive().orElse(Duration.ZERO))
+                .as("the TTL of step %d", position)
+                .matches(ttl -> Run.isAbout(ttl.toMillis(), leftMillis), "about " + leftMillis + " ms");
+    }
+
+    public static void compare(Versioned actual, KeyVersion expected) {
+        assertThat(actual.bytes().map(ByteString::copyFrom).orElse(null))
+                .isEqualTo(expected.hasValue() ? expected.getValue() : null);
+        assertThat(actual.revision()).as("the revision").isEqualTo(expected.getRevision());
+    }
+
+    private static void expire(Run run) throws ReflectiveOperationException {
+        ByteString key = run.draw().pick(run.draw().keys());
+        KeyStep.Builder set =
+                KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setMillisFromNow(20);
+        execute(run, TransactionRequest.newBuilder().addSteps(set).build());
+        if (run.user().mayWrite(key)) {
+            run.expectExpiry(key);
+        }
+    }
+}

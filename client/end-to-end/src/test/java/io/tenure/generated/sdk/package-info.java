@@ -1,0 +1,2 @@
+/** The calls of the Java SDK. */
+package io.tenure.generated.sdk;
