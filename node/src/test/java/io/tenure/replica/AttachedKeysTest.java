@@ -156,7 +156,7 @@ final class AttachedKeysTest {
 
         assertThat(renewed.get().getTransaction().getHeld()).isFalse();
         assertThat(used.get().getTransaction().getHeld()).isFalse();
-        assertThat(cluster.line(revoked.get().getIndex())).endsWith("SET ~lease/0000000000000007 ended UNTIL 1");
+        assertThat(cluster.line(revoked.get().getIndex())).endsWith("SET ~lease/0000000000000007 ended UNTIL 2");
         assertThat(cluster.store().size()).isGreaterThan(100);
         cluster.nodes.kill(cluster.nodes.leader());
         cluster.nodes.passMillis(10_000);

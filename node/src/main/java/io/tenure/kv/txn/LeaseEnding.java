@@ -21,14 +21,23 @@ public final class LeaseEnding {
     /** An expiry time that has passed on every leader's clock. */
     static final long OVERDUE_MILLIS = 1;
 
+    /** Another such time, by which any leader knows that a lease was revoked, and has not expired. */
+    private static final long REVOKED_MILLIS = 2;
+
     private LeaseEnding() {}
+
+    /** Whether a client has revoked this lease, which has keys left. */
+    public static boolean isRevoked(PendingState state, ByteString leaseKey) {
+        KeyState lease = state.findAsLogged(leaseKey.toByteArray()).state();
+        return lease != null && lease.deadlineMillis == REVOKED_MILLIS;
+    }
 
     /**
      * Returns the changes of one entry that deletes the lease together with its keys. If those are too many, it deletes
      * some, and marks the lease as ended and overdue. Nobody can renew or use it then, and any leader's sweep
      * continues. Call {@link PendingState#prepareAll} first.
      */
-    public static List<Change> changes(PendingState state, ByteString leaseKey, TurnBudget budget) {
+    public static List<Change> changes(PendingState state, ByteString leaseKey, boolean isRevoked, TurnBudget budget) {
         List<Change> changes = new ArrayList<>();
         KeyScan scan = KeyScan.ofLease(state, LeaseKeys.idOf(leaseKey));
         int skippedKeys = 0;
@@ -39,7 +48,8 @@ public final class LeaseEnding {
             boolean isFull =
                     key != null && (changes.size() + 1 == Limits.ATOMIC_KEYS_MAX || keyBytes > state.partKeyBytesMax);
             if (isFull || skippedKeys > SKIPPED_KEYS_MAX) {
-                changes.add(change(Operation.SET, leaseKey, LeaseKeys.ENDED, OVERDUE_MILLIS));
+                changes.add(
+                        change(Operation.SET, leaseKey, LeaseKeys.ENDED, isRevoked ? REVOKED_MILLIS : OVERDUE_MILLIS));
                 return changes;
             }
             if (key != null) {

@@ -100,8 +100,7 @@ final class ChangeWindow {
      */
     void add(Entry entry, Consumer<byte[]> changed) {
         parser.parse(entry);
-        // A leader changes keys on its own only to delete those that have expired.
-        boolean isExpiry = entry.session() == SessionTag.LEADER;
+        boolean isExpiry = SessionTag.isExpiry(entry.session(), entry.number());
         boolean hidesKeys = store.format().isLatestAt(lastIndex + 1);
         for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
             byte[] keyValue = parser.change() != Operation.EXPIRE ? parser.keyValue() : null;

@@ -112,7 +112,8 @@ final class ChangeSearch {
                 for (boolean more = line.hasChange(); more; more = line.nextChange()) {
                     if (line.isChangeIn(range)
                             && !(line.isChangeIn(hidden) && format.get().isLatestAt(index))) {
-                        PastChange.Kind kind = kindOf(session, line);
+                        PastChange.Kind kind = kindOf(
+                                SessionTag.isExpiry(session, file.entries().visitedNumber()), line);
                         newestFirst.push(new Found(
                                 index,
                                 omittedKinds.contains(kind)
@@ -178,11 +179,11 @@ final class ChangeSearch {
                 .setUndo(number >= Limits.UNDO_NUMBER_MIN);
     }
 
-    private static PastChange.Kind kindOf(long session, LineParser line) {
+    private static PastChange.Kind kindOf(boolean isExpiry, LineParser line) {
         return switch (line.change()) {
             case SET -> PastChange.Kind.WRITTEN;
             case EXPIRE -> PastChange.Kind.TTL_CHANGED;
-            default -> session == SessionTag.LEADER ? PastChange.Kind.EXPIRED : PastChange.Kind.DELETED;
+            default -> isExpiry ? PastChange.Kind.EXPIRED : PastChange.Kind.DELETED;
         };
     }
 

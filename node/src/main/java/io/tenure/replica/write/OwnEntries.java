@@ -48,15 +48,15 @@ final class OwnEntries {
             for (int keyBytes = 0; to < changes.size() && to - from < KEYS_MAX && keyBytes < KEY_BYTES_MAX; to++) {
                 keyBytes += KeyValue.keyLength(changes.get(to).keyValue());
             }
-            isWhole &= appendAsOne(changes.subList(from, to));
+            isWhole &= appendAsOne(changes.subList(from, to), SessionTag.OWN_NUMBER);
         }
         return isWhole;
     }
 
     /** Appends one entry, which must be small enough to encode at once. Returns false if the core has refused it. */
-    boolean appendAsOne(List<Change> changes) {
+    boolean appendAsOne(List<Change> changes, long number) {
         long lastIndex = raft.log().lastIndex();
-        proposals.addAtOnce(Input.NO_TICKET, SessionTable.NO_HASH, changes, SessionTag.LEADER, 1);
+        proposals.addAtOnce(Input.NO_TICKET, SessionTable.NO_HASH, changes, SessionTag.LEADER, number);
         proposals.propose();
         return raft.log().lastIndex() > lastIndex;
     }

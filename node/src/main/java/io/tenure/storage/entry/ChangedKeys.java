@@ -9,21 +9,29 @@ import java.util.Arrays;
  * thread runs it.
  */
 final class ChangedKeys {
-    /** The last change of an entry that ends a lease, but deletes only a part of its keys. */
-    private static final byte[] LEASE_MARK = " ended UNTIL 1 ".getBytes(StandardCharsets.US_ASCII);
+    /** The last change of an entry that ends a lease, but deletes only a part of its keys, without the time. */
+    private static final byte[] LEASE_MARK = " ended UNTIL ".getBytes(StandardCharsets.US_ASCII);
 
     private ChangedKeys() {}
 
     /** Whether a line ends a lease whose other keys it does not name. It then counts as a change of all keys. */
     static boolean endsUnnamedKeys(byte[] line, int start, int end) {
-        int termStart = end;
-        while (termStart > start && line[termStart - 1] != ' ') {
-            termStart--;
+        if (line[start] != 'T') {
+            return false;
         }
-        int markStart = termStart - LEASE_MARK.length;
-        return line[start] == 'T'
-                && markStart > start
-                && Arrays.equals(line, markStart, termStart, LEASE_MARK, 0, LEASE_MARK.length);
+        int timeStart = startOfField(line, start, startOfField(line, start, end) - 1);
+        int markStart = timeStart - LEASE_MARK.length;
+        return markStart > start
+                && line[timeStart + 1] == ' '
+                && Arrays.equals(line, markStart, timeStart, LEASE_MARK, 0, LEASE_MARK.length);
+    }
+
+    private static int startOfField(byte[] line, int start, int fieldEnd) {
+        int at = fieldEnd;
+        while (at > start && line[at - 1] != ' ') {
+            at--;
+        }
+        return at;
     }
 
     /**

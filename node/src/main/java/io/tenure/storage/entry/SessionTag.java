@@ -15,7 +15,18 @@ public final class SessionTag {
      */
     public static final long LEADER = TRANSACTIONAL;
 
+    /** The request number of such an entry. */
+    public static final long OWN_NUMBER = 1;
+
+    /** The request number of such an entry if it continues a client's revocation of a lease. */
+    public static final long REVOCATION_NUMBER = 2;
+
     private SessionTag() {}
+
+    /** Whether the keys that an entry with this tag and request number deletes have expired. */
+    public static boolean isExpiry(long tag, long number) {
+        return tag == LEADER && number != REVOCATION_NUMBER;
+    }
 
     /** Returns the session ID with the flag bits of a transaction whose conditions succeeded or failed. */
     public static long ofTransaction(long session, boolean succeeded) {

@@ -160,7 +160,7 @@ final class PendingStateTest {
         append("SET k v " + LEASE + " 0");
 
         assertThat(pendingState.catchUp()).isTrue();
-        assertThat(LeaseEnding.changes(pendingState, LeaseKeys.of(7), budget))
+        assertThat(LeaseEnding.changes(pendingState, LeaseKeys.of(7), false, budget))
                 .map(change -> ByteString.copyFrom(KeyValue.keyBytes(change.keyValue())))
                 .containsExactly(ByteString.copyFrom(KEY), LeaseKeys.of(7));
     }
@@ -174,7 +174,7 @@ final class PendingStateTest {
         }
         assertThat(pendingState.catchUp()).isTrue();
 
-        assertThat(LeaseEnding.changes(pendingState, LeaseKeys.of(7), budget))
+        assertThat(LeaseEnding.changes(pendingState, LeaseKeys.of(7), false, budget))
                 .map(change -> KeyValue.value(change.keyValue()))
                 .containsExactly("ended");
     }

@@ -14,6 +14,7 @@ import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.client.HistoryUnavailableException;
+import io.tenure.client.KeyChange;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.client.Step;
@@ -150,6 +151,11 @@ final class PartlyDeletedPastTest {
                 client.execute(Transaction.of(Step.expire("k/other", Duration.ofHours(2))));
             }
 
+            assertThat(client.history(KeyRange.key(key(299))).stream()
+                            .findFirst()
+                            .orElseThrow()
+                            .kind())
+                    .isEqualTo(KeyChange.Kind.DELETED);
             assertThat(client.at(before).scanAll(ALL)).hasSize(301);
             assertThat(client.at(after).scanAll(ALL)).hasSize(1);
             assertThat(client.at(first).get("z")).contains("v");

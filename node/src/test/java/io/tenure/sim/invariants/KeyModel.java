@@ -68,7 +68,9 @@ public final class KeyModel {
                     change.setLease(Long.parseUnsignedLong(words.remove(), 16));
                     change.setDeadlineMillis(-Long.parseLong(words.remove()));
                 }
-                boolean isOfClient = entry.session() != SessionTag.LEADER && entry.session() != Entry.NO_SESSION;
+                boolean isOfClient = entry.session() == SessionTag.LEADER
+                        ? entry.number() == SessionTag.REVOCATION_NUMBER
+                        : entry.session() != Entry.NO_SESSION;
                 change.setKind(
                         switch (verb) {
                             case "EXPIRE", "KEEP" -> PastChange.Kind.TTL_CHANGED;

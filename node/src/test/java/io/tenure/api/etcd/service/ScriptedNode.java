@@ -238,7 +238,7 @@ final class ScriptedNode implements StandInNode {
     /** Deletes the next keys of a lease, as the leader's sweep does. */
     long sweep(long lease) {
         PendingState state = pendingState(new TurnBudget(() -> 0));
-        return append(LeaseEnding.changes(state, LeaseKeys.of(lease), new TurnBudget(() -> 0)));
+        return append(LeaseEnding.changes(state, LeaseKeys.of(lease), false, new TurnBudget(() -> 0)));
     }
 
     private PendingState pendingState(TurnBudget budget) {
