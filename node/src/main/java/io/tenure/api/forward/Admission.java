@@ -4,9 +4,9 @@ import io.tenure.stage.SharedBudget;
 import java.util.ArrayDeque;
 
 /**
- * Bounds the requests that a {@link Forwarder} holds. A request stays until it ends, even if its client has gone, so
- * the client's memory account does not cover it. Bulk writes also wait for each other, because after a change of leader
- * all that is in flight is sent again in one turn. Confined to the network thread.
+ * Bounds the requests that a {@link ForwarderStage} holds. A request stays until it ends, even if its client has gone,
+ * so the client's memory account does not cover it. Bulk writes also wait for each other, because after a change of
+ * leader all that is in flight is sent again in one turn. Confined to the network thread.
  */
 final class Admission {
     static final long IN_FLIGHT_BYTES_MAX = 8 << 20;

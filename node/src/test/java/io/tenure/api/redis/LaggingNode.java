@@ -2,7 +2,7 @@ package io.tenure.api.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.api.forward.Forwarder;
+import io.tenure.api.forward.ForwarderStage;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
@@ -47,7 +47,7 @@ final class LaggingNode implements AutoCloseable {
         runner = network.newRunner(failures::add);
         follower.follow(0, 0);
         ClusterView cluster = new ClusterView(clusterId, leader + 1, new TreeMap<>(Map.of(leader, leaderAddress)));
-        Forwarder forwarder = new Forwarder(network, cluster, follower.gateway, VALUE_BYTES_MAX, runner);
+        ForwarderStage forwarder = new ForwarderStage(network, cluster, follower.gateway, VALUE_BYTES_MAX, runner);
         runner.start(forwarder);
         RedisNode node = new RedisNode(
                 network,
