@@ -71,6 +71,8 @@
     <errorprone.version>2.54.0</errorprone.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
+    <!-- Only .ci/coverage uses it. -->
+    <jacoco.version>0.8.16</jacoco.version>
     <build-helper-maven-plugin.version>3.9.1</build-helper-maven-plugin.version>
     <jdeb.version>1.15</jdeb.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>

@@ -8,6 +8,7 @@
 # the search for a shorter failure (default 60). --keep-going 1 reports every seed that fails.
 #
 # Exit code 0: all seeds have passed; 1: one has failed, and its commands are printed; 2: bad arguments.
+# TENURE_GENERATE_JVM: a -javaagent option for the JVM that runs the nodes.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 cd "$root"
@@ -19,4 +20,4 @@ if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOM
 
 build_if_outdated node end-to-end
 classes=client/end-to-end/target/test-classes:$(cat client/end-to-end/target/test.classpath)
-exec "$java" -cp "$classes" io.tenure.generated.Generate "$@"
+exec "$java" ${TENURE_GENERATE_JVM:+"$TENURE_GENERATE_JVM"} -cp "$classes" io.tenure.generated.Generate "$@"

@@ -3,6 +3,7 @@ package io.tenure.generated;
 import io.tenure.protocol.Limits;
 import io.tenure.testing.AsciiClassPath;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,16 +62,20 @@ public final class Generate {
                 "-ea",
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
+                // Key stores in memory need no slow hash of their password.
+                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
                 "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                AsciiClassPath.get(),
-                Generate.class.getName()));
+                "-XX:TieredStopAtLevel=1",
+                "-XX:ReservedCodeCacheSize=240m"));
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("-javaagent:"))
+                .forEach(command::add);
+        command.addAll(List.of("-cp", AsciiClassPath.get(), Generate.class.getName()));
         command.addAll(List.of(words));
         return new ProcessBuilder(command);
     }
