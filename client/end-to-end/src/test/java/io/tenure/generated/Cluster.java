@@ -13,6 +13,7 @@ import io.tenure.reference.User;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.Await;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 
 /** Secured nodes in this JVM with all ports, the users of the model, and their connections. */
 public final class Cluster implements AutoCloseable {
@@ -41,6 +43,7 @@ public final class Cluster implements AutoCloseable {
     private final int size;
     private final SecuredCluster nodes;
     private final Map<String, TlsFiles> certificates = new HashMap<>();
+    private final Map<String, SSLContext> tls = new HashMap<>();
     private final Map<String, AutoCloseable> connections = new LinkedHashMap<>();
 
     Cluster(Path directory, int size) throws IOException {
@@ -48,7 +51,9 @@ public final class Cluster implements AutoCloseable {
         this.size = size;
         String settings = (size == 1 ? "" : STEADY) + "limits: {connectionsMax: 100, valueBytesMax: "
                 + SIZES.valueBytesMax() + "}";
-        nodes = new SecuredCluster(directory, size, "", settings, ETCD_SETTINGS, SecuredCluster.PATIENT_REDIS);
+        String redis = "timeoutMillis: 60000, scriptMillisMax: 60000, databases: "
+                + (size == 1 ? "{1: a/, 2: b/}" : "{0: a/, 2: b/}");
+        nodes = new SecuredCluster(directory, size, "", settings, ETCD_SETTINGS, redis);
         certificates.put(User.ROOT.name(), nodes.root());
     }
 
@@ -86,6 +91,17 @@ public final class Cluster implements AutoCloseable {
 
     public TlsFiles certificate(User user) {
         return certificates.computeIfAbsent(user.name(), nodes.certificates()::user);
+    }
+
+    /** The key prefix of each Redis database. Only with a prefix for database 0 does FLUSHALL have several ranges. */
+    public Map<Integer, String> databases() {
+        return size == 1 ? Map.of(0, "", 1, "a/", 2, "b/") : Map.of(0, "a/", 2, "b/");
+    }
+
+    /** Opens a connection with the user's certificate. The caller closes it. */
+    public Socket socket(User user, int port) throws IOException {
+        return SecuredCluster.socket(
+                tls.computeIfAbsent(user.name(), _ -> SecuredCluster.sslContext(certificate(user))), port);
     }
 
     /** Returns the connection with this name, and opens it if there is none. {@link #disconnect} closes it. */

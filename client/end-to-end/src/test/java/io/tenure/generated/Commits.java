@@ -15,6 +15,7 @@ import io.tenure.reference.User;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Finds out what the cluster has committed, requires that the model has predicted it, and then applies it there. */
@@ -43,6 +44,10 @@ final class Commits {
                     .reversed());
         }
         newest = Math.max(newest, present);
+    }
+
+    List<KeyChange> unexplained() {
+        return List.copyOf(unexplained);
     }
 
     /** The revision of the oldest change that no effect has explained, or else the next one. */

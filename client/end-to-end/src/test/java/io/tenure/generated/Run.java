@@ -1,6 +1,7 @@
 package io.tenure.generated;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.KeyChange;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
@@ -49,6 +50,7 @@ public final class Run {
     private int node;
     private long present;
     private long nowMillis;
+    private long stepNanos;
     private long lastRevision;
     private long historyStart;
     private long ringStart;
@@ -73,6 +75,7 @@ public final class Run {
                         .name());
         node = random.nextInt(3) % cluster.size();
         draw = new Arguments(random, model, present, Cluster.SIZES, user);
+        stepNanos = System.nanoTime();
         nowMillis = cluster.sdk(User.ROOT)
                 .execute(Transaction.of(Step.get("c")))
                 .steps()
@@ -150,6 +153,13 @@ public final class Run {
         return Math.abs(millis - otherMillis) < TOLERANCE_MILLIS;
     }
 
+    /** Returns by how much a time in a response about these keys may differ from the model's. */
+    public long slackMillis(List<ByteString> keys) {
+        boolean isExact =
+                keys.stream().allMatch(key -> model.version(key, present).getDeadlineMillis() >= 0);
+        return isExact ? 50 + 2 * (System.nanoTime() - stepNanos) / 1_000_000 : TOLERANCE_MILLIS;
+    }
+
     /** Notes the command with which a person can repeat the request. Call it before sending. */
     public void say(String command) {
         commands.add(command);
@@ -165,10 +175,21 @@ public final class Run {
         return watchers;
     }
 
+    /** Returns the watchers of one interface. */
+    public <T> List<T> watchers(Class<T> type) {
+        return watchers.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
     /** Returns the revision just before the oldest change that has not been expected yet, or else the newest one. */
     public long beforeNextChange() {
         commits.fetch();
         return commits.nextRevision() - 1;
+    }
+
+    /** Returns the changes that have not been expected yet, the oldest first. */
+    public List<KeyChange> unexplained() {
+        commits.fetch();
+        return commits.unexplained();
     }
 
     /** The rights of this step's user in the model's latest state. */

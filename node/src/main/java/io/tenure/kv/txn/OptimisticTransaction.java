@@ -27,7 +27,7 @@ import java.util.TreeMap;
  */
 public final class OptimisticTransaction extends KeySource {
     /** The most keys that a transaction may read, present or not. Each needs up to two conditions in the commit. */
-    public static final int READ_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
+    public static final int READ_KEYS_MAX = Limits.orShrunk(Limits.KEYS_A_REQUEST_MAX / 2, 4);
 
     /**
      * The clock is fixed at this value, and the expiry time of each copy is shifted to keep its remaining TTL. The

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.api.http.route.Route;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -16,7 +17,7 @@ import tools.jackson.databind.ObjectMapper;
  * Checks JSON against {@code openapi.json}. It is stricter than JSON Schema: undocumented fields and unknown keywords
  * fail.
  */
-final class OpenApi {
+public final class OpenApi {
     private static final Set<String> KEYWORDS = Set.of(
             "type",
             "format",
@@ -35,9 +36,11 @@ final class OpenApi {
 
     final JsonNode document;
 
-    OpenApi() throws IOException {
+    public OpenApi() {
         try (InputStream in = Route.class.getResourceAsStream("/io/tenure/api/http/openapi.json")) {
             document = new ObjectMapper().readTree(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -47,7 +50,7 @@ final class OpenApi {
                 : node;
     }
 
-    void checkResponse(String method, String target, int status, JsonNode body) {
+    public void checkResponse(String method, String target, int status, JsonNode body) {
         String path = target.replaceFirst("\\?.*", "").replaceFirst("^/keys/.*", "/keys/{key}");
         JsonNode responses = document.get("paths")
                 .required(path)

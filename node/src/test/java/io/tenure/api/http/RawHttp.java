@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** A connection that sends exactly the bytes it is given, one for each character. */
-final class RawHttp implements AutoCloseable {
+public final class RawHttp implements AutoCloseable {
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.1 ([0-9]{3}) ");
 
     private final Socket socket;
@@ -22,7 +22,7 @@ final class RawHttp implements AutoCloseable {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    RawHttp(Socket socket) throws IOException {
+    public RawHttp(Socket socket) throws IOException {
         this.socket = socket;
         socket.setSoTimeout(30_000);
         in = new BufferedInputStream(socket.getInputStream());
@@ -44,7 +44,7 @@ final class RawHttp implements AutoCloseable {
                 .toList();
     }
 
-    RawHttp send(String bytes) throws IOException {
+    public RawHttp send(String bytes) throws IOException {
         socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
         return this;
     }
@@ -54,7 +54,7 @@ final class RawHttp implements AutoCloseable {
     }
 
     /** The next response with its body, or the head of an event stream. */
-    String readResponse(boolean isHeadOnly) throws IOException {
+    public String readResponse(boolean isHeadOnly) throws IOException {
         List<String> head = readBlock();
         int length = head.stream()
                 .filter(line -> !isHeadOnly && line.startsWith("content-length: "))
@@ -64,7 +64,7 @@ final class RawHttp implements AutoCloseable {
     }
 
     /** The lines up to the next empty one: the head of a response, or an event. */
-    List<String> readBlock() throws IOException {
+    public List<String> readBlock() throws IOException {
         List<String> lines = new ArrayList<>();
         for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             lines.add(line);

@@ -27,16 +27,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Draws the requests of the HTTP port that are one transaction, each with its meaning.
  *
- * @param slackMillis by how much a time in a response may differ from that of the model
+ * @param slackMillis by how much a time in a response about these keys may differ from that of the model
  * @param hasId whether the caller adds a request ID to each write
  */
-public record RandomHttpRequests(Arguments draw, long slackMillis, boolean hasId) {
+public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>> slackMillis, boolean hasId) {
     public static final List<Function<RandomHttpRequests, HttpMeaning>> WRITES = List.of(
             RandomHttpRequests::put,
             RandomHttpRequests::delete,
@@ -46,6 +47,10 @@ public record RandomHttpRequests(Arguments draw, long slackMillis, boolean hasId
 
     /** A request that selects a range. {@code span} is null if the start is behind the end. */
     public record Selection(Request request, KeySpan span, String prefix) {}
+
+    public RandomHttpRequests(Arguments draw, long slackMillis, boolean hasId) {
+        this(draw, _ -> slackMillis, hasId);
+    }
 
     public HttpMeaning next() {
         return draw.oneIn(3)
@@ -148,7 +153,9 @@ public record RandomHttpRequests(Arguments draw, long slackMillis, boolean hasId
         return (reply, _, nowMillis) -> {
             StepReply result = reply.getSteps(0);
             Map<String, Object> fields = result(key, result, nowMillis);
-            fields.put("expiryTime", result.getDeadlineMillis() == 0 ? (Object) 0 : about(result.getDeadlineMillis()));
+            fields.put(
+                    "expiryTime",
+                    result.getDeadlineMillis() == 0 ? (Object) 0 : about(key, result.getDeadlineMillis()));
             if (isRead) {
                 fields.put("valueBytes", result.getNumber());
             }
@@ -156,8 +163,9 @@ public record RandomHttpRequests(Arguments draw, long slackMillis, boolean hasId
         };
     }
 
-    private String about(long millis) {
-        return Patterns.between(millis - slackMillis, millis + slackMillis);
+    private String about(ByteString key, long millis) {
+        long slack = slackMillis.applyAsLong(List.of(key));
+        return Patterns.between(millis - slack, millis + slack);
     }
 
     private Map<String, Object> result(ByteString key, StepReply result, long nowMillis) {
@@ -166,7 +174,9 @@ public record RandomHttpRequests(Arguments draw, long slackMillis, boolean hasId
                 .setLease(result.getLease())
                 .build();
         Map<String, Object> fields = fields(key, version, Map.of());
-        fields.put("ttlMillis", result.getDeadlineMillis() == 0 ? null : about(result.getDeadlineMillis() - nowMillis));
+        fields.put(
+                "ttlMillis",
+                result.getDeadlineMillis() == 0 ? null : about(key, result.getDeadlineMillis() - nowMillis));
         return fields;
     }
 

@@ -35,6 +35,11 @@ public final class RandomRedisCommands {
         this.nowMillis = nowMillis;
     }
 
+    /** The stored keys that have been drawn. */
+    public List<ByteString> named() {
+        return named;
+    }
+
     public List<String> next() {
         return next(draw.oneIn(5) ? RedisCommands.rowOf("SET") : draw.pick(RedisCommands.ALL));
     }

@@ -382,7 +382,7 @@ public final class RedisCommands {
     }
 
     private RedisMeaning memory() {
-        require(words.size() > 2, WRONG_COUNT);
+        require(words.size() > 2 && words.size() < 6, "<text>");
         require(words.size() == 3 || (words.size() == 5 && option(3).equals("SAMPLES")), SYNTAX);
         return one(
                 step(StepKind.GET, key(2)),

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.tenure.api.etcd.client.GrpcException;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.model.RandomRequests;
 import io.tenure.api.etcd.proto.CompactionRequest;
@@ -25,28 +24,32 @@ import io.tenure.reference.random.Arguments;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** etcd's calls over gRPC. */
+/** etcd's calls, over gRPC and as JSON. */
 public final class EtcdCalls {
-    public static final List<Call> ALL = List.of(
-            unary(6, Rpc.RANGE, RangeRequest.class),
-            unary(10, Rpc.PUT, PutRequest.class),
-            unary(2, Rpc.DELETE_RANGE, DeleteRangeRequest.class),
-            unary(10, Rpc.TXN, TxnRequest.class),
-            unary(1, Rpc.COMPACT, CompactionRequest.class),
-            unary(4, Rpc.LEASE_GRANT, LeaseGrantRequest.class),
-            unary(2, Rpc.LEASE_REVOKE, LeaseId.class),
-            unary(2, Rpc.LEASE_TIME_TO_LIVE, LeaseTimeToLiveRequest.class),
-            unary(1, Rpc.LEASE_LEASES, EmptyRequest.class),
-            new Call(nameOf(Rpc.PUT) + " many", 3, EtcdCalls::attachMany),
-            new Call(nameOf(Rpc.LEASE_KEEP_ALIVE), 2, EtcdCalls::renew),
-            new Call(nameOf(Rpc.WATCH), 3, EtcdWatch::start));
+    public static final List<Call> ALL = Stream.of(Transport.values())
+            .flatMap(via -> Stream.of(
+                    unary(via, 6, Rpc.RANGE, RangeRequest.class),
+                    unary(via, 10, Rpc.PUT, PutRequest.class),
+                    unary(via, 2, Rpc.DELETE_RANGE, DeleteRangeRequest.class),
+                    unary(via, 10, Rpc.TXN, TxnRequest.class),
+                    unary(via, 1, Rpc.COMPACT, CompactionRequest.class),
+                    unary(via, 4, Rpc.LEASE_GRANT, LeaseGrantRequest.class),
+                    unary(via, 2, Rpc.LEASE_REVOKE, LeaseId.class),
+                    unary(via, 2, Rpc.LEASE_TIME_TO_LIVE, LeaseTimeToLiveRequest.class),
+                    unary(via, 1, Rpc.LEASE_LEASES, EmptyRequest.class),
+                    new Call(via.nameOf(Rpc.PUT) + " many", via.weigh(3), run -> attachMany(run, via)),
+                    via.call(2, Rpc.LEASE_KEEP_ALIVE, run -> renew(run, via)),
+                    via.call(3, Rpc.WATCH, run -> EtcdWatch.start(run, via)),
+                    via.call(2, Rpc.LOCK, run -> new Contenders(run, via).lock()),
+                    via.call(1, Rpc.UNLOCK, run -> new Contenders(run, via).unlock()),
+                    via.call(2, Rpc.CAMPAIGN, run -> new Contenders(run, via).campaign()),
+                    via.call(1, Rpc.PROCLAIM, run -> new Contenders(run, via).proclaim()),
+                    via.call(1, Rpc.RESIGN, run -> new Contenders(run, via).resign()),
+                    via.call(1, Rpc.LEADER, run -> new Contenders(run, via).leader()),
+                    via.call(1, Rpc.OBSERVE, run -> new Contenders(run, via).observe())))
+            .toList();
 
     private EtcdCalls() {}
-
-    /** Returns a name such as {@code "etcd KV/Range"}. */
-    static String nameOf(Rpc<?, ?> rpc) {
-        return "etcd " + rpc.path().toString().replaceAll(".*\\.", "");
-    }
 
     public static RandomRequests requests(Run run) {
         Arguments draw = run.draw();
@@ -64,35 +67,29 @@ public final class EtcdCalls {
                 .orElseThrow();
     }
 
-    private static <Q extends Message> Call unary(int weight, Rpc<Q, ? extends Message> rpc, Class<Q> type) {
-        return new Call(nameOf(rpc), weight, run -> call(run, rpc, draw(run, type)));
+    private static <Q extends Message> Call unary(
+            Transport via, int weight, Rpc<Q, ? extends Message> rpc, Class<Q> type) {
+        return via.call(weight, rpc, run -> call(run, via, rpc, draw(run, type)));
     }
 
-    private static <Q extends Message> void call(Run run, Rpc<Q, ? extends Message> rpc, Q request) {
-        EtcdReply reply = send(run, rpc, request);
+    static <Q extends Message> void call(Run run, Transport via, Rpc<Q, ? extends Message> rpc, Q request)
+            throws Exception {
+        EtcdReply reply = via.send(run, rpc, request);
         EtcdJudge.check(run, request, reply);
         if (!reply.isError()) {
-            run.succeeded(nameOf(rpc));
-        }
-    }
-
-    private static <Q extends Message> EtcdReply send(Run run, Rpc<Q, ? extends Message> rpc, Q request) {
-        run.say("grpc " + rpc.path() + " " + EtcdReply.describe(request));
-        try {
-            return EtcdReply.of(run.cluster().etcd(run.user(), run.node()).await(rpc, request));
-        } catch (GrpcException e) {
-            return EtcdReply.ofError(e.code().name(), e.getMessage());
+            run.succeeded(via.nameOf(rpc));
         }
     }
 
     /** Makes leases and ranges so large that they leave in parts. */
-    private static void attachMany(Run run) throws Exception {
+    private static void attachMany(Run run, Transport via) throws Exception {
         long lease =
                 run.model().leasesAt(run.present()).isEmpty() ? 0 : run.draw().lease();
         for (ByteString key : run.draw().keys()) {
             if (!run.draw().oneIn(3)) {
                 call(
                         run,
+                        via,
                         Rpc.PUT,
                         PutRequest.newBuilder()
                                 .setKey(key)
@@ -104,11 +101,11 @@ public final class EtcdCalls {
         }
     }
 
-    private static void renew(Run run) {
+    private static void renew(Run run, Transport via) throws Exception {
         long id = run.draw().lease();
         long seconds = run.access().mayRenew(id) ? run.model().leaseSeconds(id, run.present()) : 0;
-        EtcdReply reply =
-                send(run, Rpc.LEASE_KEEP_ALIVE, LeaseId.newBuilder().setID(id).build());
+        EtcdReply reply = via.send(
+                run, Rpc.LEASE_KEEP_ALIVE, LeaseId.newBuilder().setID(id).build());
         assertThat(reply.comparable())
                 .isEqualTo(EtcdReply.of(
                         LeaseResponse.newBuilder().setID(id).setTTL(seconds).build()));
@@ -116,7 +113,7 @@ public final class EtcdCalls {
             run.model()
                     .grants()
                     .compute(id, (_, grant) -> new Store.Grant(grant.owner(), run.nowMillis() + 1000 * seconds));
-            run.succeeded(nameOf(Rpc.LEASE_KEEP_ALIVE));
+            run.succeeded(via.nameOf(Rpc.LEASE_KEEP_ALIVE));
         }
     }
 }

@@ -2,22 +2,19 @@ package io.tenure.generated.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.api.etcd.client.CallOptions;
-import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.Event;
+import io.tenure.api.etcd.proto.WatchCancelRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.generated.Run;
 import io.tenure.reference.EtcdReply;
 import io.tenure.reference.EtcdRules;
-import io.tenure.transport.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeoutException;
 
 /** One watch on a stream of its own, whose events must be those of the model. */
 final class EtcdWatch implements Run.Watcher {
@@ -25,31 +22,33 @@ final class EtcdWatch implements Run.Watcher {
 
     private final Run run;
     private final WatchCreateRequest watch;
-    private final GrpcStream<WatchRequest, WatchResponse> stream;
+    private final Transport via;
+    private final Transport.Exchange<WatchRequest> stream;
+    private long id;
     private long seen;
 
-    private EtcdWatch(Run run, WatchCreateRequest watch) {
+    private EtcdWatch(Run run, Transport via, WatchCreateRequest watch) throws Exception {
+        this.via = via;
         this.run = run;
         this.watch = watch;
-        stream = run.cluster().etcd(run.user(), run.node()).open(Rpc.WATCH, CallOptions.NONE);
+        stream = via.open(
+                run,
+                Rpc.WATCH,
+                WatchRequest.newBuilder().setCreateRequest(watch).build());
+        run.cluster().connection("watch " + run.draw().random().nextLong(), AutoCloseable.class, () -> stream);
         seen = watch.getStartRevision() == 0 ? run.present() : watch.getStartRevision() - 1;
     }
 
-    static void start(Run run) throws InterruptedException, TimeoutException {
-        List<EtcdWatch> open = run.watchers().stream()
-                .filter(EtcdWatch.class::isInstance)
-                .map(EtcdWatch.class::cast)
-                .toList();
-        if (open.size() == WATCHES_MAX) {
-            run.draw().pick(open).end();
+    static void start(Run run, Transport via) throws Exception {
+        List<EtcdWatch> open = run.watchers(EtcdWatch.class);
+        if (open.size() == WATCHES_MAX || (!open.isEmpty() && run.draw().oneIn(3))) {
+            run.draw().pick(open).cancel();
         }
-        new EtcdWatch(run, EtcdCalls.requests(run).watch()).create();
+        new EtcdWatch(run, via, EtcdCalls.requests(run).watch()).create();
     }
 
-    private void create() throws InterruptedException, TimeoutException {
-        run.say("grpc " + Rpc.WATCH.path() + " " + EtcdReply.describe(watch));
-        stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build());
-        WatchResponse created = stream.next(Await.TIMEOUT);
+    private void create() throws Exception {
+        WatchResponse created = next();
         String refusal = EtcdRules.refusal(watch, Set.of());
         boolean isAllowed = run.access().allows(watch);
         if (isAllowed || !created.getCancelReason().contains("permission denied")) {
@@ -62,11 +61,31 @@ final class EtcdWatch implements Run.Watcher {
         if (created.getCanceled()) {
             end();
         } else if (watch.getStartRevision() != 0 && watch.getStartRevision() < compacted) {
-            assertThat(stream.next(Await.TIMEOUT).getCompactRevision()).isGreaterThanOrEqualTo(compacted);
+            assertThat(next().getCompactRevision()).isGreaterThanOrEqualTo(compacted);
             end();
         } else {
+            id = created.getWatchId();
+            assertThat(id).as("the ID of the first watch of a stream").isEqualTo(watch.getWatchId());
             run.watchers().add(this);
         }
+    }
+
+    private WatchResponse next() throws Exception {
+        EtcdReply reply = stream.next();
+        assertThat(reply.error()).isEmpty();
+        return (WatchResponse) reply.response();
+    }
+
+    private void cancel() throws Exception {
+        stream.send(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
+                .build());
+        assertThat(next().toBuilder().clearHeader().build())
+                .isEqualTo(WatchResponse.newBuilder()
+                        .setWatchId(id)
+                        .setCanceled(true)
+                        .build());
+        end();
     }
 
     private void end() {
@@ -76,7 +95,7 @@ final class EtcdWatch implements Run.Watcher {
 
     /** A report of progress shows that no further event comes up to its revision. */
     @Override
-    public void catchUp(long revision) throws InterruptedException, TimeoutException {
+    public void catchUp(long revision) throws Exception {
         if (revision <= seen) {
             return;
         }
@@ -86,7 +105,7 @@ final class EtcdWatch implements Run.Watcher {
         List<Event> events = new ArrayList<>();
         WatchResponse response;
         do {
-            response = stream.next(Await.TIMEOUT);
+            response = next();
             if (response.getCanceled()) {
                 assertThat(response.getCompactRevision()).as("%s", response).isGreaterThan(seen);
                 assertThat(seen)
@@ -102,7 +121,7 @@ final class EtcdWatch implements Run.Watcher {
                 .isEqualTo(run.model().events(watch, seen, revision));
         seen = revision;
         if (!events.isEmpty()) {
-            run.succeeded(EtcdCalls.nameOf(Rpc.WATCH));
+            run.succeeded(via.nameOf(Rpc.WATCH));
         }
     }
 }

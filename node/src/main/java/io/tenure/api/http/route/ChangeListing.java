@@ -32,7 +32,7 @@ public final class ChangeListing {
     public static final int VALUE_BYTES_MAX = 4 << 10;
 
     private static final int LIMIT_DEFAULT = Limits.orShrunk(20, 3);
-    private static final int LIMIT_MAX = 100;
+    private static final int LIMIT_MAX = Limits.orShrunk(100, 3);
     private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Request request;

@@ -1,0 +1,168 @@
+package io.tenure.generated.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import io.tenure.api.etcd.client.CallOptions;
+import io.tenure.api.etcd.client.GrpcException;
+import io.tenure.api.etcd.client.GrpcStream;
+import io.tenure.api.etcd.client.JsonClient;
+import io.tenure.api.etcd.client.Rpc;
+import io.tenure.generated.Call;
+import io.tenure.generated.Run;
+import io.tenure.reference.EtcdReply;
+import io.tenure.reference.random.Arguments;
+import io.tenure.transport.Await;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The two ways to reach the etcd port. Both show a call as the command that sends it as JSON. */
+enum Transport {
+    GRPC,
+    JSON;
+
+    /** One call, whose first request has been sent. */
+    interface Exchange<Q> extends AutoCloseable {
+        void send(Q request) throws IOException;
+
+        EtcdReply next() throws Exception;
+
+        @Override
+        void close();
+    }
+
+    /** Returns a name such as {@code "etcd KV/Range"}. */
+    String nameOf(Rpc<?, ?> rpc) {
+        return (this == GRPC ? "etcd " : "json ") + rpc.path().toString().replaceAll(".*\\.", "");
+    }
+
+    /** Behind the transport, both run the same code. */
+    int weigh(int weight) {
+        return this == GRPC ? weight : Math.ceilDiv(weight, 3);
+    }
+
+    Call call(int weight, Rpc<?, ?> rpc, Call.Body body) {
+        return new Call(nameOf(rpc), weigh(weight), body);
+    }
+
+    <Q extends Message> EtcdReply send(Run run, Rpc<Q, ? extends Message> rpc, Q request) throws Exception {
+        try (Exchange<Q> exchange = open(run, rpc, request)) {
+            return exchange.next();
+        }
+    }
+
+    <Q extends Message> Exchange<Q> open(Run run, Rpc<Q, ? extends Message> rpc, Q request) throws IOException {
+        String path = "/v3/"
+                + GRPC.nameOf(rpc)
+                        .substring("etcd ".length())
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll("/lease|/watch", rpc.equals(Rpc.WATCH) ? "" : "/")
+                        .replace("compact", "compaction");
+        String json = JsonMessages.print(request, run.draw());
+        run.say("curl $ETCD" + path + " -d '" + json + "'" + (this == GRPC ? " # sent over gRPC" : ""));
+        if (this == JSON) {
+            Socket socket =
+                    run.cluster().socket(run.user(), run.cluster().nodes().etcdPort(run.node()));
+            return new JsonExchange<>(new JsonClient(socket), rpc, path, json, run.draw());
+        }
+        GrpcStream<Q, ? extends Message> stream =
+                run.cluster().etcd(run.user(), run.node()).open(rpc, CallOptions.NONE);
+        if (rpc.equals(Rpc.WATCH)) {
+            stream.send(request);
+        } else {
+            stream.sendLast(request);
+        }
+        return new GrpcExchange<>(stream);
+    }
+
+    private record GrpcExchange<Q extends Message>(GrpcStream<Q, ? extends Message> stream) implements Exchange<Q> {
+        @Override
+        public void send(Q request) {
+            stream.send(request);
+        }
+
+        @Override
+        public EtcdReply next() throws InterruptedException, TimeoutException {
+            try {
+                return EtcdReply.of(stream.next(Await.TIMEOUT));
+            } catch (GrpcException e) {
+                return EtcdReply.ofError(e.code().name(), e.getMessage());
+            }
+        }
+
+        @Override
+        public void close() {
+            stream.close();
+        }
+    }
+
+    private static final class JsonExchange<Q extends Message> implements Exchange<Q> {
+        private static final Map<Integer, String> CODES = Map.of(
+                2,
+                "500 UNKNOWN",
+                3,
+                "400 INVALID_ARGUMENT",
+                5,
+                "404 NOT_FOUND",
+                7,
+                "403 PERMISSION_DENIED",
+                8,
+                "429 RESOURCE_EXHAUSTED",
+                9,
+                "400 FAILED_PRECONDITION",
+                11,
+                "400 OUT_OF_RANGE");
+
+        private final JsonClient client;
+        private final Rpc<Q, ? extends Message> rpc;
+        private final Arguments draw;
+        private JsonClient.Response head;
+
+        JsonExchange(JsonClient client, Rpc<Q, ? extends Message> rpc, String path, String json, Arguments draw)
+                throws IOException {
+            this.client = client;
+            this.rpc = rpc;
+            this.draw = draw;
+            if (rpc.equals(Rpc.WATCH)) {
+                client.send(JsonClient.chunkedHead(path)).sendChunk(json);
+            } else {
+                client.send(JsonClient.request(path, json));
+            }
+        }
+
+        @Override
+        public void send(Q request) throws IOException {
+            client.sendChunk(JsonMessages.print(request, draw));
+        }
+
+        @Override
+        public EtcdReply next() throws IOException {
+            boolean isEndless = rpc.equals(Rpc.WATCH) || rpc.equals(Rpc.OBSERVE);
+            head = head != null ? head : isEndless ? client.readHead() : client.readResponse();
+            StringBuilder text = new StringBuilder(head.body());
+            while (isEndless && text.indexOf("\n") < 0) {
+                text.append(client.readChunk());
+            }
+            JsonNode json = JsonMapper.shared().readTree(text.toString());
+            if (json.has("code")) {
+                String code = CODES.get(json.get("code").asInt());
+                assertThat(code).as("the status and the code of %s", text).startsWith("" + head.status());
+                return EtcdReply.ofError(
+                        code.substring("400 ".length()), json.get("message").asString());
+            }
+            assertThat(head.status()).isEqualTo(200);
+            JsonNode message = isEndless || rpc.equals(Rpc.LEASE_KEEP_ALIVE) ? json.required("result") : json;
+            return EtcdReply.of(JsonMessages.parse(message, rpc.responses().parseFrom(new byte[0]).toBuilder()));
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.tenure.generated.http;
+
+import static io.tenure.reference.ports.HttpMeaning.sorted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.logic.value.PositionToken;
+import io.tenure.generated.Cluster;
+import io.tenure.generated.Run;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.PastChange;
+import io.tenure.protocol.proto.ScanReply;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.reference.Scans;
+import io.tenure.reference.ports.HttpMeaning;
+import io.tenure.reference.ports.HttpMeaning.Request;
+import io.tenure.reference.ports.Patterns;
+import io.tenure.reference.ports.RandomHttpRequests;
+import io.tenure.reference.random.Arguments;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The responses that come in pages: the keys of a range, and the changes of a key. */
+final class Listings {
+    private static final int LIMIT_DEFAULT = 3;
+
+    /** The state that the parameter {@code at} names. */
+    record Past(String parameter, long revision) {
+        static Past draw(Run run) {
+            long revision = Math.max(run.historyStart(), run.draw().revision());
+            return run.draw().oneIn(6) ? new Past("at=now", run.present()) : new Past("at=" + revision, revision);
+        }
+
+        boolean isRefused(Run run, Response response, KeySpan span, boolean isInvalid) {
+            if (response.isRefused(!run.user().mayRead(span), isInvalid || revision > run.newest())) {
+                return true;
+            } else if (Scans.seesPart(run.model(), span, revision)) {
+                assertThat(response.status()).as("the status within a deletion").isEqualTo(410);
+                return true;
+            }
+            assertThat(response.headers()).as(response.describe()).containsKey("tenure-revision");
+            assertThat(Long.parseLong(response.headers().get("tenure-revision")))
+                    .isBetween(revision, parameter.equals("at=now") ? run.newest() : revision);
+            return false;
+        }
+    }
+
+    private Listings() {}
+
+    static void keys(Run run) throws IOException {
+        Arguments draw = run.draw();
+        RandomHttpRequests requests = HttpCalls.requests(run, false);
+        RandomHttpRequests.Selection range = requests.select("GET", "/keys");
+        Past past = draw.oneIn(3) ? Past.draw(run) : null;
+        int limit = draw.oneIn(3) ? LIMIT_DEFAULT : draw.random().nextInt(Cluster.SIZES.pageKeysMax() + 2);
+        int valueBytesMax = draw.oneIn(3) ? draw.random().nextInt(4) : -1;
+        ScanRequest.Builder scan =
+                ScanRequest.newBuilder().setReverse(draw.oneIn(3)).setKeysOnly(draw.oneIn(4));
+        Request request = limit == LIMIT_DEFAULT && draw.oneIn(2)
+                ? range.request()
+                : range.request().with("limit=" + limit);
+        request = scan.getReverse() ? request.with(requests.flag("reverse")) : request;
+        request = scan.getKeysOnly() ? request.with(requests.flag("keysOnly")) : request;
+        request = valueBytesMax < 0 ? request : request.with("valueBytesMax=" + valueBytesMax);
+        if (past == null && draw.oneIn(2)) {
+            ByteString delimiters = Arguments.text(draw.pick(List.of("/", "/", "b", " /")));
+            scan.getGroupingBuilder()
+                    .setDelimiters(delimiters)
+                    .setPrefixLength(range.prefix().length());
+            request = request.with("delimiters=" + HttpMeaning.encode(delimiters));
+        }
+        Response first = Response.to(run, past == null ? request : request.with(past.parameter()));
+        boolean isInvalid = limit > Cluster.SIZES.pageKeysMax() || (limit == 0 && past != null);
+        if (range.span() == null) {
+            first.isRefused(false, true);
+        } else if (past == null
+                ? !first.isRefused(!run.user().mayRead(range.span()), isInvalid)
+                : !past.isRefused(run, first, range.span(), isInvalid)) {
+            scan.setSpan(range.span()).setLimit(limit);
+            comparePages(run, first, scan.build(), past, valueBytesMax);
+            run.succeeded("http LIST");
+        }
+    }
+
+    private static void comparePages(Run run, Response first, ScanRequest scan, Past past, int valueBytesMax)
+            throws IOException {
+        long revision = past == null ? run.present() : past.revision();
+        ScanReply all = Scans.page(run.model(), scan.toBuilder().setLimit(1000).build(), revision);
+        List<KeyState> left = all.getKeysList();
+        for (Response response = first; response != null; ) {
+            Map<?, ?> json = response.json();
+            List<KeyState> page = left.stream().limit(scan.getLimit()).toList();
+            Map<String, Object> expected = new TreeMap<>(Map.of("position", json.get("position")));
+            assertThat(PositionToken.parse((String) json.get("position")))
+                    .isBetween(revision, past == null || past.parameter().equals("at=now") ? run.newest() : revision);
+            expected.put(
+                    "keys",
+                    page.stream()
+                            .filter(row -> row.getFolderCount() == 0)
+                            .map(row -> entry(row, scan.getKeysOnly(), valueBytesMax, past == null ? 0 : 600_000))
+                            .toList());
+            if (scan.hasGrouping()) {
+                expected.put(
+                        "prefixes",
+                        page.stream()
+                                .filter(row -> row.getFolderCount() > 0)
+                                .map(row -> HttpMeaning.put(
+                                        new TreeMap<>(Map.of("count", row.getFolderCount())),
+                                        "prefix",
+                                        Scans.folderOf(row.getKey(), scan.getGrouping())
+                                                .orElseThrow()))
+                                .toList());
+            }
+            long count = left.stream()
+                    .mapToLong(row -> Math.max(1, row.getFolderCount()))
+                    .sum();
+            expected.put(
+                    past == null ? "count" : "at",
+                    past == null ? count : PositionToken.parse((String) json.get("position")));
+            left = left.subList(page.size(), left.size());
+            // A read of the past may find out only on a further page that no key is left.
+            boolean hasNext = !page.isEmpty() && (!left.isEmpty() || (past != null && json.containsKey("next")));
+            if (hasNext) {
+                expected.put("next", String.valueOf(json.get("next")));
+            }
+            Patterns.require(response.describe(), HttpMeaning.describe(200, null, expected), "The page");
+            response = hasNext ? Response.to(run, Request.of("GET", (String) json.get("next"))) : null;
+        }
+    }
+
+    private static Map<String, Object> entry(KeyState row, boolean isKeyOnly, int valueBytesMax, long slackMillis) {
+        KeyVersion.Builder version = row.getVersion().toBuilder();
+        Map<String, Object> more = new TreeMap<>();
+        long deadline = version.getDeadlineMillis();
+        if (deadline != 0) {
+            more.put(
+                    "expiryTime",
+                    deadline < 0 ? "<text>" : Patterns.between(deadline - slackMillis, deadline + slackMillis));
+        }
+        if (deadline < 0) {
+            more.put("kept", true);
+        }
+        if (valueBytesMax >= 0 && !isKeyOnly) {
+            ByteString value = version.getValue();
+            more.put("valueBytes", value.size());
+            // A value is cut before the first byte of a character.
+            int end = Math.min(valueBytesMax, value.size());
+            while (end > 0 && end < value.size() && (value.byteAt(end) & 0xc0) == 0x80) {
+                end--;
+            }
+            version.setValue(value.substring(0, end));
+        }
+        return HttpMeaning.fields(row.getKey(), (isKeyOnly ? version.clearValue() : version).build(), more);
+    }
+
+    static void history(Run run) throws IOException {
+        Arguments draw = run.draw();
+        ByteString key = draw.key();
+        int limit = draw.oneIn(2) ? LIMIT_DEFAULT : draw.random().nextInt(5);
+        long before = draw.oneIn(3) ? draw.revision() : Long.MAX_VALUE;
+        boolean hides = draw.oneIn(3);
+        Request request = Request.of("GET", "/history?key=" + HttpMeaning.encode(key));
+        request = limit == LIMIT_DEFAULT ? request : request.with("limit=" + limit);
+        request = before == Long.MAX_VALUE ? request : request.with("before=" + before);
+        Response response = Response.to(run, hides ? request.with("hideTtlChanges") : request);
+        if (response.isRefused(
+                !run.user().mayRead(key),
+                limit == 0 || limit > Cluster.SIZES.pageKeysMax() || key.size() > Cluster.SIZES.keyBytesMax())) {
+            return;
+        }
+        List<Object> found = new ArrayList<>();
+        while (response != null) {
+            Map<?, ?> page = response.json();
+            assertThat((List<?>) page.get("changes")).as(response.describe()).hasSizeLessThanOrEqualTo(limit);
+            for (Object each : (List<?>) page.get("changes")) {
+                Map<?, ?> change = (Map<?, ?>) each;
+                change.keySet().removeAll(List.of("time", "user", "userUnknown"));
+                if (((Number) change.get("revision")).longValue() > run.historyStart()) {
+                    found.add(change);
+                }
+            }
+            assertThat(page.get("next")).isNotEqualTo(request.target());
+            request = page.get("next") instanceof String next ? Request.of("GET", next) : null;
+            response = request == null ? null : Response.to(run, request);
+        }
+        List<PastChange> changes =
+                run.model().history(Scans.only(key), run.historyStart(), Math.min(before - 1, run.present()));
+        assertThat(sorted(found))
+                .isEqualTo(sorted(changes.reversed().stream()
+                        .filter(change -> !hides || change.getKind() != PastChange.Kind.TTL_CHANGED)
+                        .map(Listings::fields)
+                        .toList()));
+        run.succeeded("http HISTORY");
+    }
+
+    private static Map<String, Object> fields(PastChange change) {
+        Map<String, Object> fields = EventStream.fields(change);
+        fields.keySet().removeAll(List.of("key", "keyBase64"));
+        if (change.getKind() == PastChange.Kind.TTL_CHANGED) {
+            fields = new TreeMap<>(Map.of("revision", change.getRevision(), "ttlChanged", true));
+        } else if (change.getKind() == PastChange.Kind.WRITTEN) {
+            fields.put("valueBytes", change.getValue().size());
+            fields.compute(
+                    "lease",
+                    (_, _) -> change.getLease() == 0 ? null : HexFormat.of().toHexDigits(change.getLease()));
+        }
+        fields.compute("hasTtl", (_, _) -> change.getDeadlineMillis() == 0 ? null : true);
+        return fields;
+    }
+}

@@ -1,0 +1,91 @@
+package io.tenure.generated.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.http.OpenApi;
+import io.tenure.api.http.RawHttp;
+import io.tenure.generated.Run;
+import io.tenure.reference.ports.HttpMeaning;
+import io.tenure.reference.ports.HttpMeaning.Request;
+import io.tenure.reference.ports.Patterns;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A response of the HTTP port. The names of its headers are in lower case. */
+record Response(int status, Map<String, String> headers, ByteString body) {
+    private static final OpenApi API = new OpenApi();
+
+    /** Sends a request on a new connection, which the caller closes. */
+    static RawHttp open(Run run, int node, Request request) throws IOException {
+        List<String> headers = new TreeMap<>(request.headers())
+                .entrySet().stream()
+                        .map(header -> header.getKey() + ": " + header.getValue())
+                        .toList();
+        String body = request.body().isValidUtf8()
+                ? "'" + request.body().toStringUtf8() + "'"
+                : "@<(xxd -r -p <<< " + HexFormat.of().formatHex(request.body().toByteArray()) + ")";
+        run.say("curl -X " + request.method() + " $HTTP'" + request.target() + "'"
+                + headers.stream().map(header -> " -H '" + header + "'").collect(Collectors.joining())
+                + (request.body().isEmpty() ? "" : " --data-binary " + body));
+        return new RawHttp(
+                        run.cluster().socket(run.user(), run.cluster().nodes().httpPort(node)))
+                .send("%s %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n%s\r\n%s"
+                        .formatted(
+                                request.method(),
+                                request.target(),
+                                request.body().size(),
+                                headers.stream().map(header -> header + "\r\n").collect(Collectors.joining()),
+                                Patterns.letters(request.body())));
+    }
+
+    static Response to(Run run, Request request) throws IOException {
+        return to(run, run.node(), request);
+    }
+
+    /** Also checks the response against {@code openapi.json}. */
+    static Response to(Run run, int node, Request request) throws IOException {
+        try (RawHttp http = open(run, node, request)) {
+            Response response = readFrom(http);
+            if (response.headers.getOrDefault("content-type", "").startsWith("application/json")
+                    && !response.body.isEmpty()) {
+                JsonNode json = JsonMapper.shared().readTree(response.body.toByteArray());
+                API.checkResponse(request.method(), request.target(), response.status, json);
+            }
+            return response;
+        }
+    }
+
+    /** Reads a whole response, or the head of an event stream. */
+    static Response readFrom(RawHttp http) throws IOException {
+        String[] parts = http.readResponse(false).split("\n\n", 2);
+        Map<String, String> headers = parts[0].lines()
+                .skip(1)
+                .map(line -> line.split(": ", 2))
+                .collect(Collectors.toMap(header -> header[0], header -> header[1]));
+        return new Response(Integer.parseInt(parts[0].substring(9, 12)), headers, Patterns.bytes(parts[1]));
+    }
+
+    Map<?, ?> json() {
+        return HttpMeaning.parse(body);
+    }
+
+    String describe() {
+        return HttpMeaning.describe(status, headers.get("etag"), headers.get("content-type"), body);
+    }
+
+    /** Requires one of the refusals that apply, and returns whether there is any. */
+    boolean isRefused(boolean isDenied, boolean isInvalid) {
+        boolean isRefused = status == 403 ? isDenied : isInvalid && (status == 400 || status == 413);
+        assertThat(isRefused || !(isDenied || isInvalid || status == 400 || status == 403))
+                .as("%s %s agrees with denied=%s and invalid=%s", status, body.toStringUtf8(), isDenied, isInvalid)
+                .isTrue();
+        return isRefused;
+    }
+}

@@ -1,0 +1,2 @@
+/** The routes of the HTTP port. */
+package io.tenure.generated.http;

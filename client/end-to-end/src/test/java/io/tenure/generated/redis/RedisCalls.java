@@ -1,0 +1,155 @@
+package io.tenure.generated.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.generated.Call;
+import io.tenure.generated.Cluster;
+import io.tenure.generated.Run;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.reference.ports.Patterns;
+import io.tenure.reference.ports.RedisCommands;
+import io.tenure.reference.ports.RedisMeaning;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Redis' commands: alone, in pipelines, in transactions and in scripts. */
+public final class RedisCalls {
+    public static final List<Call> ALL = Stream.concat(
+                    RedisCommands.ALL.stream()
+                            .map(row -> call(row.name(), row.name().equals("SET") ? 6 : 1, redis -> alone(redis, row))),
+                    Stream.of(
+                            call("pipeline", 10, redis -> Pipeline.check(redis, several(redis, 6))),
+                            call("EXEC", 8, RedisCalls::transaction),
+                            call("EVAL", 8, Scripts::run),
+                            call("EVAL lock", 2, Scripts::runLockScript),
+                            call("SCAN", 3, Keyspace::scan),
+                            call("KEYS", 2, Keyspace::keys),
+                            call("DBSIZE", 1, Keyspace::size),
+                            call("FLUSHDB", 1, Keyspace::flush),
+                            new Call("redis SUBSCRIBE", 2, Notifications::subscribe)))
+            .toList();
+
+    private static final int WATCHED_KEYS_MAX = 2;
+
+    private interface Body {
+        void run(Redis redis) throws Exception;
+    }
+
+    private RedisCalls() {}
+
+    private static Call call(String name, int weight, Body body) {
+        return new Call("redis " + name, weight, run -> body.run(new Redis(run, "")));
+    }
+
+    /** Afterwards, the model knows a new TTL only roughly, so this compares it at once. */
+    private static void alone(Redis redis, RedisCommands.Row row) throws IOException {
+        List<String> words = redis.commands.next(row);
+        Pipeline.check(redis, List.of(words));
+        if (redis.meaningOf(words).steps().stream().anyMatch(KeyStep::hasMillisFromNow)) {
+            Pipeline.check(redis, List.of(List.of(redis.run.draw().oneIn(2) ? "TTL" : "PTTL", words.get(1))));
+        }
+    }
+
+    static List<List<String>> several(Redis redis, int countMax) {
+        return Stream.generate(redis.commands::next)
+                .limit(redis.run.draw().random().nextInt(1, countMax + 1))
+                .toList();
+    }
+
+    private static void transaction(Redis redis) throws IOException {
+        Run run = redis.run;
+        TransactionRequest.Builder guards = TransactionRequest.newBuilder();
+        Set<Boolean> aborts = run.draw().oneIn(2) ? watch(redis, guards) : Set.of(false);
+        List<List<String>> queued =
+                run.draw().oneIn(20) ? List.of() : several(redis, run.draw().oneIn(4) ? 8 : 3);
+        boolean discards = run.draw().oneIn(10);
+        List<List<String>> all = new ArrayList<>(queued);
+        all.addFirst(List.of("MULTI"));
+        all.add(List.of(discards ? "DISCARD" : "EXEC"));
+        List<String> replies = redis.send(all);
+        List<RedisMeaning> commands = queued.stream().map(redis::meaningOf).toList();
+        List<String> expected = commands.stream()
+                .map(each -> each.isMalformed()
+                        ? RedisMeaning.INVALID
+                        : each.isDeniedTo(run.user()) ? RedisMeaning.DENIED : "+QUEUED")
+                .toList();
+        assertThat(replies.getFirst()).isEqualTo("+OK");
+        Patterns.require(Redis.plain(replies.subList(1, queued.size() + 1)), expected.toString(), "Queuing");
+        RedisMeaning joined = RedisMeaning.ofAll(commands);
+        String reply = replies.getLast();
+        TransactionRequest transaction = guards.addAllSteps(joined.steps()).build();
+        boolean readsTooMany = guards.getConditionsCount() == 0
+                && joined.steps().size() > Cluster.SIZES.changedKeysMax()
+                && joined.steps().stream().allMatch(step -> step.getKind() == StepKind.GET);
+        if (discards || !expected.stream().allMatch("+QUEUED"::equals)) {
+            Patterns.require(reply, discards ? "+OK" : "-EXECABORT <text>", "The reply");
+        } else if (reply.equals("nil") || !aborts.contains(false)) {
+            boolean isTooLarge =
+                    reply.startsWith("-ERR") && run.evaluate(transaction).isInvalid();
+            assertThat(aborts).as("whether WATCH aborts, given %s", reply).contains(isTooLarge || reply.equals("nil"));
+        } else if (readsTooMany) {
+            Patterns.require(reply, RedisMeaning.INVALID, "The reply");
+        } else {
+            redis.check(reply, transaction, joined.wording());
+        }
+        redis.record(all.getFirst(), reply);
+        redis.record(all.getLast(), reply);
+    }
+
+    /**
+     * Watches keys, and runs commands on this or another connection. Returns the correct answers to whether EXEC must
+     * abort. It may miss changes that leave a key as it was, unless this connection has seen an absent key exist.
+     */
+    private static Set<Boolean> watch(Redis redis, TransactionRequest.Builder guards) throws IOException {
+        Run run = redis.run;
+        List<String> names = Stream.generate(redis.commands::key)
+                .limit(run.draw().count(WATCHED_KEYS_MAX))
+                .toList();
+        List<ByteString> keys = names.stream().map(redis::stored).distinct().toList();
+        boolean isDenied = !keys.stream().allMatch(run.user()::mayRead);
+        boolean isInvalid = keys.size() > WATCHED_KEYS_MAX
+                || keys.stream().anyMatch(key -> key.size() > Cluster.SIZES.keyBytesMax());
+        String reply =
+                redis.call(Stream.concat(Stream.of("WATCH"), names.stream()).toArray(String[]::new));
+        Patterns.require(reply, isDenied ? RedisMeaning.DENIED : isInvalid ? RedisMeaning.INVALID : "+OK", "WATCH");
+        redis.record(List.of("WATCH"), reply);
+        boolean isOwn = run.draw().oneIn(2);
+        Redis writer = isOwn ? redis : new Redis(run, " other");
+        writer.commands.named().addAll(keys);
+        for (List<String> words : run.draw().oneIn(4) ? List.<List<String>>of() : several(writer, 2)) {
+            Pipeline.check(writer, List.of(words));
+        }
+        redis.commands.named().addAll(List.copyOf(writer.commands.named()));
+        if (run.draw().oneIn(8)) {
+            assertThat(redis.call("UNWATCH")).isEqualTo("+OK");
+            run.succeeded("redis UNWATCH");
+            return Set.of(false);
+        }
+        long now = run.newest();
+        Set<Boolean> aborts = Set.of(false);
+        for (ByteString key : keys) {
+            KeyVersion before = run.model().version(key, run.present());
+            boolean isTouched = run.model().touchedAt(key, now) > run.present();
+            if (isDenied
+                    || isInvalid
+                    || !before.equals(run.model().version(key, now))
+                    || (isTouched && isOwn && !before.hasValue())) {
+                return Set.of(true);
+            }
+            aborts = isTouched ? Set.of(true, false) : aborts;
+            // A watched key takes two of the conditions that a transaction may have.
+            KeyCondition any =
+                    KeyCondition.newBuilder().setKey(key).setRevisionNot(-1).build();
+            guards.addConditions(any).addConditions(any);
+        }
+        return aborts;
+    }
+}
