@@ -62,6 +62,20 @@ public final class Store {
     /** For each lease and from each revision on, the first and the last key that its end has left, or nothing. */
     private final Map<Long, TreeMap<Long, List<ByteString>>> leftOfLeases = new TreeMap<>();
 
+    /** Returns what a backup keeps. It shares the records of past revisions, which no longer change. */
+    public Store copy() {
+        Store copy = new Store();
+        keys.forEach((key, past) -> copy.keys.put(key, new TreeMap<>(past)));
+        deadlines.forEach((key, past) -> copy.deadlines.put(key, new TreeMap<>(past)));
+        leaseSeconds.forEach((id, past) -> copy.leaseSeconds.put(id, new TreeMap<>(past)));
+        copy.history.putAll(history);
+        copy.users.putAll(users);
+        copy.grants.putAll(grants);
+        copy.compactions.putAll(compactions);
+        copy.changes.putAll(changes);
+        return copy;
+    }
+
     /** Whether a request's {@code key} and {@code range_end} select a key. */
     public static boolean selects(ByteString start, ByteString end, ByteString key) {
         return end.isEmpty()

@@ -10,6 +10,7 @@ import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
+import io.tenure.server.cli.TenureRun;
 import io.tenure.transport.Await;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
@@ -38,7 +39,7 @@ public class ClusterWithPorts implements AutoCloseable {
     public static final String DATABASES = "databases: {2: app/db2/, 3: other/db3/}";
     public static final String PATIENT_REDIS = DATABASES + ", timeoutMillis: 60000, scriptMillisMax: 60000";
 
-    private final String clusterId;
+    private String clusterId;
     private final Path dataDir;
     private final int nodes;
     private final List<Integer> ports;
@@ -234,7 +235,21 @@ public class ClusterWithPorts implements AutoCloseable {
         running.put(id, TenureNode.start(settings(id), process));
     }
 
+    /** Replaces a cluster of one node with a new one that has the data of a backup, and the same ports. */
+    public void restore(Path backup) throws IOException {
+        stopAll();
+        Files.move(directory(0), dataDir.resolve("data-of-" + clusterId));
+        clusterId += "2";
+        Path file = Files.writeString(dataDir.resolve("node0.yaml"), settingsText(0));
+        TenureRun.succeed("restore", "--conf", file.toString(), backup.toString());
+        startAndAwaitLeader();
+    }
+
     private Settings settings(int id) {
+        return Settings.parse(dataDir.resolve("node" + id + ".yaml").toString(), settingsText(id));
+    }
+
+    private String settingsText(int id) {
         List<Integer> members = IntStream.range(0, nodes)
                 .flatMap(each -> IntStream.of(peerPort(each), clientPort(each)))
                 .boxed()
@@ -248,8 +263,7 @@ public class ClusterWithPorts implements AutoCloseable {
         if (hasEtcdPort.test(id)) {
             more += "\netcd: {port: " + etcdPort(id) + ", " + etcdSettings + "}";
         }
-        String file = dataDir.resolve("node" + id + ".yaml").toString();
-        return Settings.parse(file, yaml(id, clusterId, dataDir, members, more));
+        return yaml(id, clusterId, dataDir, members, more);
     }
 
     public void startAll() {

@@ -53,7 +53,7 @@ public final class Cluster implements AutoCloseable {
                 + SIZES.valueBytesMax() + "}";
         String redis = "timeoutMillis: 60000, scriptMillisMax: 60000, databases: "
                 + (size == 1 ? "{1: a/, 2: b/}" : "{0: a/, 2: b/}");
-        nodes = new SecuredCluster(directory, size, "", settings, ETCD_SETTINGS, redis);
+        nodes = new SecuredCluster(directory, size, "realm: " + SecuredCluster.REALM, settings, ETCD_SETTINGS, redis);
         certificates.put(User.ROOT.name(), nodes.root());
     }
 

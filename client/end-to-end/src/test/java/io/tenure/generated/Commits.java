@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Finds out what the cluster has committed, requires that the model has predicted it, and then applies it there. */
-final class Commits {
+public final class Commits {
     private final Cluster cluster;
     private final Store model;
     private final Deque<KeyChange> unexplained = new ArrayDeque<>();
@@ -116,7 +116,7 @@ final class Commits {
                 .isEmpty();
     }
 
-    static String describe(KeyChange change) {
+    public static String describe(KeyChange change) {
         return describe(PastChange.newBuilder()
                 .setKind(
                         change.kind() == KeyChange.Kind.SET
@@ -131,7 +131,7 @@ final class Commits {
     }
 
     /** The history says only whether there is a TTL. {@link StateChecks} compares its length. */
-    static String describe(PastChange change) {
+    public static String describe(PastChange change) {
         return EtcdReply.describe(change.toBuilder()
                 .setDeadlineMillis(change.getDeadlineMillis() == 0 ? 0 : 1)
                 .build());

@@ -18,8 +18,10 @@ import io.tenure.reference.User;
 import io.tenure.reference.random.Arguments;
 import io.tenure.transport.Await;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +46,7 @@ public final class Run {
     private final List<String> commands;
     private final Set<String> succeeded;
     private final List<Watcher> watchers = new ArrayList<>();
+    private final Map<Path, Store> backups = new LinkedHashMap<>();
     private Store model = new Store();
     private Commits commits;
     private Arguments draw;
@@ -121,6 +124,18 @@ public final class Run {
 
     public User user() {
         return draw.user();
+    }
+
+    /** Goes on with this step as another user, whose draws see the state of the last {@link #settle}. */
+    public void actAs(User other) {
+        draw = new Arguments(
+                draw.random(), model, present, Cluster.SIZES, model.users().get(other.name()));
+        commands.add("# as " + other.name());
+    }
+
+    /** The backups so far with their states, to which the caller may add. */
+    public Map<Path, Store> backups() {
+        return backups;
     }
 
     /** The node that this step should talk to. It has all earlier changes. */

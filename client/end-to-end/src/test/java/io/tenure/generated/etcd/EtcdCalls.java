@@ -18,8 +18,12 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.generated.Call;
 import io.tenure.generated.Run;
+import io.tenure.generated.sdk.SdkTransactions;
+import io.tenure.generated.sdk.Typed;
+import io.tenure.protocol.proto.StepKind;
 import io.tenure.reference.EtcdReply;
 import io.tenure.reference.Store;
+import io.tenure.reference.User;
 import io.tenure.reference.random.Arguments;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,7 +42,11 @@ public final class EtcdCalls {
                     unary(via, 2, Rpc.LEASE_TIME_TO_LIVE, LeaseTimeToLiveRequest.class),
                     unary(via, 1, Rpc.LEASE_LEASES, EmptyRequest.class),
                     new Call(via.nameOf(Rpc.PUT) + " many", via.weigh(3), run -> attachMany(run, via)),
-                    via.call(2, Rpc.LEASE_KEEP_ALIVE, run -> renew(run, via)),
+                    via.call(
+                            2,
+                            Rpc.LEASE_KEEP_ALIVE,
+                            run -> renew(run, via, run.draw().lease())),
+                    new Call(via.nameOf(Rpc.LEASE_KEEP_ALIVE) + " shared", via.weigh(3), run -> share(run, via)),
                     via.call(3, Rpc.WATCH, run -> EtcdWatch.start(run, via)),
                     via.call(2, Rpc.LOCK, run -> new Contenders(run, via).lock()),
                     via.call(1, Rpc.UNLOCK, run -> new Contenders(run, via).unlock()),
@@ -101,8 +109,44 @@ public final class EtcdCalls {
         }
     }
 
-    private static void renew(Run run, Transport via) throws Exception {
+    /** Gives a user's lease one of its own keys, and one that root attaches or copies. Then any user renews it. */
+    private static void share(Run run, Transport via) throws Exception {
         long id = run.draw().lease();
+        User creator = run.draw().pick(Arguments.USERS.subList(1, 3));
+        run.actAs(User.ROOT);
+        call(run, via, Rpc.LEASE_REVOKE, LeaseId.newBuilder().setID(id).build());
+        run.actAs(creator);
+        call(
+                run,
+                via,
+                Rpc.LEASE_GRANT,
+                LeaseGrantRequest.newBuilder()
+                        .setID(id)
+                        .setTTL(run.draw().pick(Arguments.TTL_SECONDS))
+                        .build());
+        run.settle();
+        PutRequest own = PutRequest.newBuilder()
+                .setKey(run.draw().pick(run.draw().keys()))
+                .setLease(id)
+                .build();
+        call(run, via, Rpc.PUT, own);
+        run.settle();
+        run.actAs(User.ROOT);
+        ByteString other = run.draw().pick(Arguments.KEYS);
+        if (run.draw().oneIn(2)) {
+            call(run, via, Rpc.PUT, own.toBuilder().setKey(other).build());
+        } else {
+            SdkTransactions.execute(
+                    run,
+                    Typed.only(Typed.step(StepKind.COPY, other).setSource(own.getKey()))
+                            .build());
+        }
+        run.settle();
+        run.actAs(run.draw().oneIn(4) ? run.draw().pick(Arguments.USERS) : creator);
+        renew(run, via, id);
+    }
+
+    private static void renew(Run run, Transport via, long id) throws Exception {
         long seconds = run.access().mayRenew(id) ? run.model().leaseSeconds(id, run.present()) : 0;
         EtcdReply reply = via.send(
                 run, Rpc.LEASE_KEEP_ALIVE, LeaseId.newBuilder().setID(id).build());

@@ -1,0 +1,2 @@
+/** The adapter of the command {@code kv}, which runs in this JVM. */
+package io.tenure.generated.kv;
