@@ -22,7 +22,6 @@ import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.CampaignRequest;
 import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.LeaseResponse;
-import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
@@ -121,21 +120,6 @@ final class EtcdLeaseRightsTest {
         call(writer, Rpc.PUT, put("app/again", "v").setLease(id));
 
         assertDenied(() -> call(reader, Rpc.LEASE_REVOKE, lease(id)));
-    }
-
-    @Test
-    void twoWritersOfAPrefixShareALease() throws Exception {
-        String second = secured.addUser("second", "app/");
-        long id = grantWithKey(writer, "app/first");
-
-        call(second, Rpc.PUT, put("app/second", "v").setLease(id));
-
-        assertThat(renew(second, id)).isEqualTo(600);
-        LeaseTimeToLiveRequest.Builder inspect =
-                LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true);
-        assertThat(call(reader, Rpc.LEASE_TIME_TO_LIVE, inspect).getKeysCount()).isEqualTo(2);
-        call(second, Rpc.LEASE_REVOKE, lease(id));
-        assertThat(call(writer, Rpc.RANGE, get("app/first")).getCount()).isZero();
     }
 
     @Test

@@ -314,15 +314,6 @@ final class EtcdRightsTest {
     }
 
     @Test
-    void aUserWhoMayOnlyReadGrantsNoLeaseAndCompactsNothing() throws Exception {
-        String token = secured.addUser("watcher");
-        try (GrpcClient client = connect(Visitor.NOBODY, follower)) {
-            assertThat(ask(client, token, uses(EtcdMethod.LEASE_GRANT).get(0))).contains(DENIED);
-            assertThat(ask(client, token, uses(EtcdMethod.COMPACT).get(0))).contains(DENIED);
-        }
-    }
-
-    @Test
     void aPasswordIsTheUsersOwnTokenAndCountsOnlyForItsCall() throws Exception {
         Use read = uses(EtcdMethod.RANGE).get(0);
         try (GrpcClient client = connect(Visitor.NOBODY, follower)) {

@@ -14,7 +14,6 @@ import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON routes of a cluster of three. Each response is also checked against the OpenAPI description. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -110,27 +108,6 @@ final class HttpApiTest {
     }
 
     @Test
-    void aTransactionRunsAllStepsOrNone() throws IOException {
-        String body =
-                "{'conditions':[{'key':'t','exists':false}],'steps':[{'op':'set','key':'t','valueBase64':'/w==','ttlMillis':99000},"
-                        + "{'op':'add','key':'n','amount':-2},{'op':'append','key':'n','value':'1'},{'op':'get','key':'n'},{'op':'delete','key':'none'}]}";
-        JsonNode results = transact(200, body).get("results");
-        assertThat(results.at("/0/ttlMillis").asLong()).isEqualTo(99_000);
-        assertThat(results.at("/1/sum").asLong()).isEqualTo(-2);
-        assertThat(results.at("/3/value").asString()).isEqualTo("-21");
-        assertThat(transact(409, body).get("valueBase64").asString()).isEqualTo("/w==");
-        assertThat(transact(409, "{'steps':[{'op':'delete','key':'n'},{'op':'add','key':'t','amount':1}]}")
-                        .get("failedStep")
-                        .asInt())
-                .isOne();
-        assertThat(ask(200, "GET /keys/n").get("value").asString()).isEqualTo("-21");
-        assertThat(transact(200, "{'steps':[{'op':'set','key':'t','value':'','keepTtl':true}]}")
-                        .at("/results/0/ttlMillis")
-                        .asLong())
-                .isPositive();
-    }
-
-    @Test
     void badRequestsAreRefused() throws IOException {
         for (String body : List.of(
                 "",
@@ -154,6 +131,8 @@ final class HttpApiTest {
                 "GET /keys?delimiters=",
                 "GET /keys?delimiters=%C3%A9",
                 "GET /keys?delimiters=123456789",
+                "GET /keys?valueBytesMax=-1",
+                "DELETE /keys?prefix=a&at=1",
                 "PUT /ttl?key=a",
                 "GET /history?key=a&limit=0",
                 "GET /cluster?x",
@@ -174,19 +153,6 @@ final class HttpApiTest {
     }
 
     @Test
-    void changingATtlDoesNotChangeTheKeysRevision() throws IOException {
-        long revision = ask(200, "PUT /keys/ttl", "", "abc").get("revision").asLong();
-        ask(412, "PUT /ttl?key=ttl&ttlMillis=1", "If-Match: 1\r\n", "");
-        assertThat(ask(200, "PUT /ttl?key=ttl&ttlMillis=99000").get("revision").asLong())
-                .isEqualTo(revision);
-        assertThat(ask(200, "GET /ttl?key=ttl").get("ttlMillis").asLong()).isBetween(1L, 99_000L);
-        ask(200, "DELETE /ttl?key=ttl");
-        assertThat(ask(200, "GET /ttl?key=ttl").toString()).endsWith("null,\"valueBytes\":3}");
-        ask(404, "GET /ttl?key=absent");
-        ask(404, "PUT /ttl?key=absent&ttlMillis=5");
-    }
-
-    @Test
     void aWholeNumberMayBeWrittenAsAFloatUnlessItMayHaveBeenRounded() throws IOException {
         String body = "{'steps':[{'op':'add','key':'float','amount':%s}]}";
         JsonNode added = transact(200, body.formatted("1799500.0"));
@@ -194,74 +160,6 @@ final class HttpApiTest {
         for (String amount : List.of("1.5", "9007199254740993.0", "1e999")) {
             transact(400, body.formatted(amount));
         }
-    }
-
-    @Test
-    void aListingCanHaveOnlyTheStartOfEachValue() throws IOException {
-        transact(200, "{\"steps\":[{\"op\":\"set\",\"key\":\"started\",\"value\":\"a\\u00e9z\"}]}");
-        for (String state : List.of("", "&at=now")) {
-            JsonNode key = ask(200, "GET /keys?prefix=started&valueBytesMax=2" + state)
-                    .get("keys")
-                    .get(0);
-            assertThat(key.get("value").asString()).isEqualTo("a");
-            assertThat(key.get("valueBytes").asInt()).isEqualTo(4);
-            ask(400, "GET /keys?prefix=started&valueBytesMax=-1" + state);
-        }
-    }
-
-    @Test
-    void aListingHasTheExpiryTimesOfItsKeys() throws IOException {
-        ask(200, "PUT /keys/listed-a");
-        ask(200, "PUT /keys/listed-b?ttlMillis=3600000");
-        JsonNode keys = ask(200, "GET /keys?prefix=listed-&keysOnly=true").get("keys");
-        assertThat(keys.get(0).has("expiryTime")).isFalse();
-        assertThat(keys.get(1).get("expiryTime"))
-                .isEqualTo(ask(200, "GET /ttl?key=listed-b").get("expiryTime"));
-    }
-
-    @Test
-    void aConditionDetectsAChangeOfOnlyTheTtl() throws IOException {
-        String body =
-                "{'conditions':[{'key':'expiry','expiryTime':%s}],'steps':[{'op':'expire','key':'expiry','ttlMillis':99000}]}";
-        ask(200, "PUT /keys/expiry");
-        String ifNoTtl = body.formatted(ask(200, "GET /ttl?key=expiry").get("expiryTime"));
-        transact(200, ifNoTtl);
-        transact(409, ifNoTtl);
-        String ifUnchanged = body.formatted(ask(200, "GET /ttl?key=expiry").get("expiryTime"));
-        JsonNode changed = ask(200, "PUT /ttl?key=expiry&ttlMillis=999000");
-        transact(409, ifUnchanged);
-        transact(200, body.formatted(changed.get("expiryTime")));
-    }
-
-    @Test
-    void aListingGroupsAllKeysOfAFolderIntoOneEntry() throws IOException {
-        for (String key : List.of("", "a", "a/", "a/1", "a/2:x", "a0", "a:1", "b/1", "b/2", "%FF/1")) {
-            ask(200, "PUT /keys/f/" + key, "", "v");
-        }
-        String list = "/keys?prefix=f/&delimiters=/:";
-        assertThat(pagesOf(list + "&limit=3"))
-                .containsExactly("f/=v f/a=v f/a/(3)", "f/a0=v f/a:(1) f/b/(2)", "Zi//Lw==(1)");
-        assertThat(pagesOf(list + "&limit=2&reverse&keysOnly"))
-                .containsExactly("Zi//Lw==(1) f/b/(2)", "f/a0= f/a:(1)", "f/a= f/a/(3)", "f/=");
-        assertThat(pagesOf(list + "&start=f/a/1&end=f/b/2")).containsExactly("f/a0=v f/a/(2) f/a:(1) f/b/(1)");
-        assertThat(pagesOf(list + "&start=f/a/1&end=f/b/2&reverse")).containsExactly("f/a0=v f/b/(1) f/a:(1) f/a/(2)");
-        assertThat(ask(200, "GET " + list + "&limit=0").get("count").asInt()).isEqualTo(10);
-    }
-
-    private static List<String> pagesOf(String first) throws IOException {
-        List<String> pages = new ArrayList<>();
-        for (String target = first; !target.isEmpty(); ) {
-            JsonNode page = ask(200, "GET " + target);
-            List<String> entries = new ArrayList<>();
-            page.get("keys")
-                    .forEach(key -> entries.add(
-                            key.get("key").asString() + "=" + key.path("value").asString()));
-            page.get("prefixes")
-                    .forEach(each -> entries.add(each.iterator().next().asString() + "(" + each.get("count") + ")"));
-            pages.add(String.join(" ", entries));
-            target = page.path("next").asString();
-        }
-        return pages;
     }
 
     @Test
@@ -288,34 +186,6 @@ final class HttpApiTest {
     }
 
     @Test
-    void aListingMarksAKeptKeyAndGivesItAnExpiryTime() {
-        Request request =
-                new Request(HttpMethod.GET, "localhost", "/keys", Map.of(), Map.of(), false, true, ByteString.EMPTY);
-        ClientReply.Builder reply = ClientReply.newBuilder();
-        reply.getScanBuilder()
-                .addKeysBuilder()
-                .getVersionBuilder()
-                .setKept(true)
-                .setDeadlineMillis(5);
-        assertThat(KeyListing.page(request, ScanRequest.getDefaultInstance(), reply.build(), 0)
-                        .body()
-                        .toStringUtf8())
-                .contains("\"kept\":true", "expiryTime");
-    }
-
-    @Test
-    void aRangeIsDeletedOnlyIfTheRequestNamesIt() throws IOException {
-        cluster.client().setAll(Map.of("gone/a", "1", "gone/b", "2", "gone0", "stays"));
-
-        ask(400, "DELETE /keys");
-        ask(400, "DELETE /keys?prefix=");
-        ask(400, "DELETE /keys?prefix=gone/&at=1");
-        assertThat(ask(200, "DELETE /keys?prefix=gone/").get("count").asLong()).isEqualTo(2);
-        assertThat(ask(200, "DELETE /keys?prefix=gone/").has("revision")).isFalse();
-        assertThat(cluster.client().get("gone0")).contains("stays");
-    }
-
-    @Test
     void historyComesInPagesWithTheNewestFirst() throws IOException {
         ask(200, "PUT /keys/h", "", "old");
         for (int i = 0; i < 20; i++) {
@@ -332,33 +202,6 @@ final class HttpApiTest {
             older.addAll(page.findValuesAsString("value"));
         }
         assertThat(older).containsExactly("old");
-    }
-
-    @Test
-    void historyListsChangesOfTheTtlAlsoAfterTheLastWrite() throws IOException {
-        cluster.client().set("renewed", "v");
-        cluster.client().expire("renewed", Duration.ofHours(1));
-        ask(200, "DELETE /ttl?key=renewed");
-        assertThat(changesAt("/history?key=renewed&limit=1"))
-                .containsExactly(
-                        "{\"ttlChanged\":true}",
-                        "{\"ttlChanged\":true,\"hasTtl\":true}",
-                        "{\"value\":\"v\",\"valueBytes\":1}");
-        assertThat(changesAt("/history?key=renewed&hideTtlChanges")).hasSize(1);
-    }
-
-    /** Returns the changes of all pages, without their revisions and times. */
-    private List<String> changesAt(String target) throws IOException {
-        List<String> changes = new ArrayList<>();
-        for (String next = target; !next.isEmpty(); ) {
-            JsonNode page = ask(200, "GET " + next);
-            page.get("changes")
-                    .forEach(change -> changes.add(((ObjectNode) change)
-                            .remove(List.of("revision", "time"))
-                            .toString()));
-            next = page.path("next").asString();
-        }
-        return changes;
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.tenure.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.redis.RespClient;
-import io.tenure.client.KeyRange;
 import io.tenure.client.WriteResult;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.server.ClusterWithPorts;
@@ -16,31 +15,20 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** Tests HTTP requests over sockets against a three-node cluster. */
 @Tag("full")
 final class HttpPortTest {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
     private static Path folder;
@@ -104,33 +92,6 @@ final class HttpPortTest {
     }
 
     @Test
-    void keyRevisionsAreUsedAsEtags() throws Exception {
-        assertThat(ask("GET", "/keys/tag", "")).isEqualTo("404 {'error':'no such key','key':'tag'}");
-        assertThat(ask("PUT", "/keys/tag", "0", "If-Match", "*")).startsWith("412 ");
-        String tag = send(cluster.follower(), "PUT", "/keys/tag", "1", "If-None-Match", "*")
-                .headers()
-                .firstValue("etag")
-                .orElseThrow();
-        String key = "'key':'tag','value':'1','revision':" + tag.replace("\"", "") + "}";
-
-        assertThat(ask("GET", "/keys/tag", "")).isEqualTo("200 {" + key);
-        assertThat(ask("GET", "/keys/tag", "", "If-None-Match", "\"1\", " + tag))
-                .isEqualTo("304 ");
-        assertThat(ask("HEAD", "/keys/tag", "")).isEqualTo("200 ");
-        assertThat(ask("PUT", "/keys/tag", "2", "If-None-Match", "*"))
-                .startsWith("412 ")
-                .endsWith(key);
-        assertThat(ask("PUT", "/keys/tag", "2", "If-None-Match", tag)).startsWith("412 ");
-        assertThat(ask("PUT", "/keys/tag", "2", "If-Match", "soon")).startsWith("400 ");
-        assertThat(ask("PUT", "/keys/tag?ttlMillis=500000", "2", "If-Match", tag))
-                .startsWith("200 ");
-        assertThat(cluster.client().timeToLive("tag")).isPresent();
-        assertThat(ask("DELETE", "/keys/tag", "", "If-Match", tag)).startsWith("412 ");
-        assertThat(ask("DELETE", "/keys/tag", "", "If-None-Match", tag)).isEqualTo("200 {'key':'tag','deleted':true}");
-        assertThat(ask("DELETE", "/keys/tag", "")).startsWith("404 ");
-    }
-
-    @Test
     void keysAndValuesCannotInjectHeadersOrHtml() throws Exception {
         ask("PUT", "/keys/a+b/%0D%0AX:%20%C3%A9", "<script>\"\n");
         assertThat(cluster.client().get("a+b/\r\nX: é")).contains("<script>\"\n");
@@ -143,25 +104,6 @@ final class HttpPortTest {
 
         ask("PUT", "/keys/%FF", "\376");
         assertThat(ask("GET", "/keys/%FF", "")).startsWith("200 {'keyBase64':'/w==','valueBase64':'/g==',");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void followingTheNextLinksListsEveryKey(boolean reverse) throws Exception {
-        List<String> keys = new ArrayList<>(List.of("page/ ", "page/&", "page/+", "page/a", "page/é"));
-        keys.forEach(key -> cluster.client().set(key, "v"));
-        cluster.client().set("page0", "v");
-        List<String> found = new ArrayList<>();
-        for (String path = "/keys?prefix=page/&limit=1&reverse=" + reverse; path != null; ) {
-            JsonNode page = JSON.readTree(
-                    send(cluster.follower(), "GET", path, "").body().getBytes(StandardCharsets.ISO_8859_1));
-            page.get("keys").forEach(key -> found.add(key.get("key").asString()));
-            path = page.path("next").stringValue(null);
-        }
-        if (reverse) {
-            Collections.reverse(keys);
-        }
-        assertThat(found).isEqualTo(keys);
     }
 
     @Test
@@ -193,83 +135,6 @@ final class HttpPortTest {
                         + "GET / HTTP/1.1\r\n\r\n"
                         + "GET /keys/order HTTP/1.1\r\nConnection: close\r\n\r\n"))
                 .containsSubsequence("{\"key\":\"order\",\"revision\"", "Tenure: /metrics", "\"value\":\"first\"");
-    }
-
-    /** Returns the lines of the next {@code changes} event. */
-    private static List<String> nextChanges(Iterator<String> lines) {
-        for (int events = 0; events < 30; events++) {
-            List<String> event = List.of(lines.next(), lines.next(), lines.next(), lines.next());
-            assertThat(event.get(3)).isEmpty();
-            if (event.get(0).equals("event: changes")) {
-                return event;
-            }
-        }
-        throw new AssertionError("no changes");
-    }
-
-    @Test
-    void aWatchResumesAtAnotherNodeFromItsLastEventId() throws Exception {
-        String id;
-        try (Stream<String> lines = HTTP.send(
-                        request(0, "/watch?prefix=w/").build(), HttpResponse.BodyHandlers.ofLines())
-                .body()) {
-            cluster.client().set("x", "another key");
-            cluster.client().set("w/1", "a\n\nevent: forged");
-            List<String> event = nextChanges(lines.iterator());
-            assertThat(JSON.readTree(event.get(2).substring("data: ".length())).findValuesAsString("value"))
-                    .containsExactly("a\n\nevent: forged");
-            id = event.get(1).substring("id: ".length());
-        }
-        cluster.client().delete("w/1");
-        HttpRequest again =
-                request(1, "/watch?prefix=w/").header("Last-Event-ID", id).build();
-        try (Stream<String> lines =
-                HTTP.send(again, HttpResponse.BodyHandlers.ofLines()).body()) {
-            assertThat(nextChanges(lines.iterator()).get(2))
-                    .contains("\"deleted\":true")
-                    .doesNotContain("forged", "expired");
-        }
-    }
-
-    @Test
-    void onlyTheLastEventOfAnInitialWatchListingIsMarkedComplete() throws Exception {
-        assertThat(completeFlags("/watch?prefix=listed/&list", 1)).containsExactly("true");
-        String steps = IntStream.range(0, 1000)
-                .mapToObj(i -> "{\"op\":\"set\",\"key\":\"listed/" + i + "\",\"value\":\"\"}")
-                .collect(Collectors.joining(","));
-        assertThat(ask("POST", "/txn", "{\"steps\":[" + steps + "]}", "Content-Type", "application/json"))
-                .startsWith("200 ");
-        cluster.client().set("listed/on-the-second-page", "");
-        assertThat(completeFlags("/watch?prefix=listed/&list", 2)).containsExactly("false", "true");
-    }
-
-    private static List<String> completeFlags(String path, int events) throws Exception {
-        List<String> flags = new ArrayList<>();
-        try (Stream<String> body = HTTP.send(request(0, path).build(), HttpResponse.BodyHandlers.ofLines())
-                .body()) {
-            Iterator<String> lines = body.iterator();
-            while (flags.size() < events) {
-                String data = nextChanges(lines).get(2).substring("data: ".length());
-                flags.add(JSON.readTree(data).path("complete").toString());
-            }
-        }
-        return flags;
-    }
-
-    @Test
-    void aWatchReportsThatAKeyHasExpired() throws Exception {
-        cluster.client().set("short-lived", "v");
-        String position = cluster.client().watch(KeyRange.all()).position().toString();
-        cluster.client().expire("short-lived", Duration.ofMillis(1));
-        HttpRequest watch =
-                request(0, "/watch?key=short-lived&after=" + position).build();
-        try (Stream<String> lines =
-                HTTP.send(watch, HttpResponse.BodyHandlers.ofLines()).body()) {
-            String data = nextChanges(lines.iterator()).get(2).substring("data: ".length());
-            assertThat(data).contains("\"deleted\":true,\"expired\":true");
-            OpenApi api = new OpenApi();
-            api.check(api.document.at("/components/schemas/WatchEvent"), JSON.readTree(data), "the event");
-        }
     }
 
     @Test

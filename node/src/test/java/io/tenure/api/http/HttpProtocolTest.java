@@ -220,6 +220,7 @@ final class HttpProtocolTest {
                 .startsWith("HTTP/1.1 304 ")
                 .contains("etag: " + tag)
                 .doesNotContain("content-type:");
+        assertThat(ask("HEAD", key, "")).startsWith("HTTP/1.1 200 ").contains("etag: " + tag);
         assertThat(ask("GET", key, "If-None-Match: \"foreign\"\r\n")).startsWith("HTTP/1.1 200 ");
         assertThat(ask("GET", key, "If-Match: W/" + tag + "\r\n")).startsWith("HTTP/1.1 412 ");
         assertThat(ask("PUT", key, "If-Match: W/" + tag + "\r\n")).startsWith("HTTP/1.1 412 ");

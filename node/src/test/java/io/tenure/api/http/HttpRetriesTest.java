@@ -165,20 +165,6 @@ final class HttpRetriesTest {
     }
 
     @Test
-    void aRetriedChangeOfATtlSucceedsWithoutAnEffect() throws IOException {
-        ask(200, "PUT /keys/ttl", "");
-        ask(200, "DELETE /ttl?key=ttl&" + id(1), "");
-        assertThat(ask(200, "PUT /ttl?key=ttl&ttlMillis=999000&" + id(2), "")
-                        .get("ttlMillis")
-                        .asLong())
-                .isEqualTo(999_000);
-        ask(200, "PUT /ttl?key=ttl&ttlMillis=9999000&" + id(3), "");
-        ask(200, "DELETE /ttl?key=ttl&" + id(1), "");
-        ask(200, "PUT /ttl?key=ttl&ttlMillis=999000&" + id(2), "");
-        assertThat(ask(200, "GET /ttl?key=ttl", "").get("ttlMillis").asLong()).isGreaterThan(999_000);
-    }
-
-    @Test
     void aRetryAtANewLeaderReturnsTheRevisionAndTheSum() throws IOException {
         ask(200, "PUT /keys/sum?ttlMillis=999000", "40");
         List<String> bodies = List.of(

@@ -8,7 +8,7 @@ import java.util.List;
 final class Dialogue {
     private Dialogue() {}
 
-    static List<String> column(String script, int place) {
+    private static List<String> column(String script, int place) {
         return script.lines().map(line -> line.split(" \\| ", -1)[place]).toList();
     }
 

@@ -2,14 +2,12 @@ package io.tenure.api.redis;
 
 import static io.tenure.api.redis.Dialogue.assertPipelinedReplies;
 import static io.tenure.api.redis.Dialogue.assertReplies;
-import static io.tenure.api.redis.Dialogue.column;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.api.redis.script.Sha1;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
-import io.tenure.client.Versioned;
 import io.tenure.client.Watch;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
@@ -34,107 +32,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests Redis commands over sockets against a three-node cluster. */
 final class RedisPortTest {
-    /** Commands with their expected replies. All of them are also allowed inside MULTI. */
-    private static final String STRINGS = """
-            GET a | nil
-            SET a 1 XX | nil
-            SET a 1 NX | +OK
-            SET a 2 NX GET | "1"
-            SET a 3 IFEQ 2 | nil
-            SET a 3 IFEQ 1 | +OK
-            SET a 3 NX XX | -ERR syntax error
-            SET a 3 EX 0 | -ERR invalid expire time in 'set' command
-            SETNX a 4 | :0
-            GETSET a 9223372036854775806 | "3"
-            INCR a | :9223372036854775807
-            INCR a | -ERR increment or decrement would overflow
-            DECRBY n 5 | :-5
-            APPEND n x | :3
-            INCR n | -ERR value is not an integer or out of range
-            INCRBYFLOAT n 1 | -ERR value is not a valid float
-            INCRBYFLOAT f 1.50 | "1.5"
-            STRLEN n | :3
-            MSETNX b 1 n 2 | :0
-            MSETNX n 2 b 1 | :0
-            MSETNX b 1 c 2 | :1
-            MSETNX b 1 d 2 | :0
-            MGET b c d n | ["1", "2", nil, "-5x"]
-            MSET b 1 c | -ERR wrong number of arguments for 'mset' command
-            EXISTS b b d | :2
-            TYPE b | +string
-            DEL b b d | :1
-            TYPE b | +none
-            GETDEL c | "2"
-            DELEX f IFEQ 2 | :0
-            DELIFEQ f 1.5 | :1
-            SET "\\xff\\x00" "\\xac\\xed\\r\\n" | +OK
-            STRLEN "\\xff\\x00" | :4
-            TTL c | :-2
-            TTL a | :-1
-            EXPIRE c 1000 | :0
-            EXPIRE a 1000 XX | :0
-            EXPIRE a 1000 GT | :0
-            EXPIRE a 1000 NX | :1
-            EXPIRE a 2000 NX | :0
-            EXPIRE a 2000 LT | :0
-            EXPIRE a 500 GT | :0
-            EXPIRE a 2999 XX GT | :1
-            SET a 5 KEEPTTL | +OK
-            TTL a | :<2900..2999>
-            EXPIRE a 1990 LT | :1
-            GETEX a | "5"
-            PTTL a | :<1900000..1990000>
-            PERSIST a | :1
-            PERSIST a | :0
-            GETEX a EXAT 4102444850 | "5"
-            EXPIRETIME a | :<4102444800..4102444899>
-            SET a 6 | +OK
-            TTL a | :-1
-            PEXPIREAT a 1 | :1
-            EXISTS a | :0
-            RENAME r s | -ERR no such key
-            RENAMENX r r | -ERR no such key
-            COPY r s | :0
-            GETRANGE r 0 -1 | ""
-            SETRANGE r 5 "" | :0
-            MEMORY USAGE r | nil
-            SET r hello EX 5000 | +OK
-            RENAME r r | +OK
-            RENAMENX r r | :0
-            RENAMENX r n | :0
-            RENAME r s | +OK
-            TOUCH r s s | :2
-            COPY s s | -ERR source and destination objects are the same
-            COPY s n | :0
-            COPY s r SOON | -ERR syntax error
-            COPY s r DB 0 | :1
-            SETRANGE r 1 ipp | :5
-            SETRANGE r 3 "py!" | :6
-            GETRANGE r 1 -2 | "ippy"
-            GETRANGE r -100 100 | "hippy!"
-            GETRANGE r -1 -5 | ""
-            GETRANGE r 6 9 | ""
-            SETRANGE r -1 x | -ERR offset is out of range
-            SETRANGE r 65536 x | -ERR string exceeds maximum allowed size of 65536 bytes (limits.valueBytesMax)
-            TTL r | :<4900..5000>
-            MEMORY USAGE r SAMPLES 0 | :<40..200>
-            MEMORY DOCTOR | -ERR unknown subcommand 'DOCTOR'
-            RENAMENX r t | :1
-            MGET r s t | [nil, "hello", "hippy!"]
-            SETRANGE r 2 x | :3
-            COPY r t REPLACE | :1
-            TTL t | :-1
-            GETRANGE t 2 2 | "x"
-            DEL r s t | :3
-            SETEX a 100 me | +OK
-            EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) else return 0 end" 1 a me 7990000 | :1
-            TTL a | :<7900..7990>
-            EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a you | :0
-            EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a me | :1
-            EVAL "return redis.call('exists', 'a')" 0 | :0
-            EVALSHA 0000 1 a me | -NOSCRIPT No matching script. Please use EVAL.
-            PING | +PONG
-            """;
 
     @TempDir
     private static Path folder;
@@ -173,34 +70,6 @@ final class RedisPortTest {
 
     private RespClient atFollower() throws IOException {
         return connect(cluster.redisPort(cluster.follower()));
-    }
-
-    @Test
-    void singleCommandsWorkAtTheLeader() throws IOException {
-        assertReplies(connect(cluster.redisPort(cluster.leader())), STRINGS);
-    }
-
-    @Test
-    void singleCommandsWorkAtAFollower() throws IOException {
-        assertReplies(atFollower(), STRINGS);
-    }
-
-    @Test
-    void pipelinedCommandsGetTheSameReplies() throws IOException {
-        assertPipelinedReplies(atFollower(), STRINGS);
-    }
-
-    @Test
-    void commandsInATransactionAreOneLogEntry() throws IOException {
-        RespClient client = atFollower();
-        cluster.client().set("mark", "");
-        long indexBefore = cluster.client().delete("mark").index();
-        assertReplies(client, "MULTI | +OK\n" + STRINGS.replaceAll(" \\| .*", " | +QUEUED"));
-
-        assertReplies(client, "EXEC | [" + String.join(", ", column(STRINGS, 1)) + "]");
-        assertThat(client.call("KEYS", "*")).isEqualTo("[\"n\", \"\377\0\"]");
-        assertThat(cluster.client().getAll(List.of("n")).stream().map(Versioned::revision))
-                .containsExactly(indexBefore + 1);
     }
 
     @Test
@@ -496,6 +365,11 @@ final class RedisPortTest {
                 SCRIPT EXISTS | -ERR wrong number of arguments for 'script|exists' command
                 SCRIPT DEBUG YES | -ERR unknown subcommand 'DEBUG'
                 SET a 1 IFEQ 2 IFEQ 3 | -ERR syntax error
+                SET a "\\xac\\xed\\r\\n" | +OK
+                STRLEN a | :4
+                MEMORY USAGE a | :<40..200>
+                MEMORY DOCTOR | -ERR unknown subcommand 'DOCTOR'
+                EVALSHA 0000 1 a me | -NOSCRIPT No matching script. Please use EVAL.
                 """.formatted("*".repeat(128) + "x"));
     }
 

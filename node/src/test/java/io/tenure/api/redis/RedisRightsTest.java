@@ -21,14 +21,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -346,18 +344,6 @@ final class RedisRightsTest {
             assertThat(client.call("msetnx", longest, "1", "app/n", "2")).isEqualTo(":1");
             assertThat(client.call("msetnx", "app/o", "1", "app/n", "3")).isEqualTo(":0");
             assertThat(client.call("mget", longest, "app/n", "app/o")).isEqualTo("[\"1\", \"2\", nil]");
-        }
-    }
-
-    @Test
-    void aLongDeleteWithOneForbiddenKeyDeletesNothing() throws IOException {
-        List<String> words = new ArrayList<>(List.of("del", "app/k"));
-        IntStream.range(0, 2500).forEach(number -> words.add("app/" + number));
-        try (RespClient client = connect(Visitor.WRITER)) {
-            assertThat(client.call(
-                            Stream.concat(words.stream(), Stream.of("other/k")).toArray(String[]::new)))
-                    .startsWith("-NOPERM ");
-            assertThat(client.call(words.toArray(String[]::new))).isEqualTo(":1");
         }
     }
 

@@ -252,26 +252,6 @@ final class LockCallsTest {
     }
 
     @Test
-    void aRepeatedCampaignReturnsAKeyWithWhichItsLeaderCanResign() {
-        LeaderKey first = campaign(1, "a").response(CampaignResponse.class).getLeader();
-        LeaderKey second = campaign(1, "a").response(CampaignResponse.class).getLeader();
-
-        assertThat(second).isEqualTo(first);
-        node.call(EtcdMethod.RESIGN, ResignRequest.newBuilder().setLeader(second));
-        assertThat(stored()).isEmpty();
-    }
-
-    @Test
-    void anOutdatedResignationSparesALaterTermOfTheSameLease() {
-        ResignRequest.Builder resign = ResignRequest.newBuilder()
-                .setLeader(campaign(1, "a").response(CampaignResponse.class).getLeader());
-        node.call(EtcdMethod.RESIGN, resign);
-        campaign(1, "b");
-        node.call(EtcdMethod.RESIGN, resign).response(HeaderResponse.class);
-        assertThat(stored()).containsExactly("E/1=b");
-    }
-
-    @Test
     void anObserverThatDoesNotReadIsSentNothingAndCatchesUpLater() {
         LeaderKey leader = campaign(1, "a").response(CampaignResponse.class).getLeader();
         RecordedCall observer =

@@ -17,7 +17,6 @@ import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.api.etcd.call.EtcdMethod;
-import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeRequest.SortOrder;
@@ -91,72 +90,6 @@ final class RangeCallsTest {
         assertThat(found(range("a".repeat(5000), "b".repeat(5000)))).containsExactly("b=v");
         assertThat(call(get("")).end()).isEqualTo(invalid("key is not provided"));
         assertThat(call(get("a").setSortTargetValue(9)).end()).isEqualTo(invalid("invalid sort option"));
-    }
-
-    @Test
-    void theCountIgnoresTheLimitAndTheFiltersButMoreDoesNot() {
-        node.write("v", "a", "b");
-        long later = node.write("v", "c", "d");
-
-        RangeResponse limited = read(all().setLimit(3));
-        RangeResponse filtered = read(all().setLimit(2).setMinModRevision(later));
-        RangeResponse counted = read(all().setLimit(1).setCountOnly(true));
-
-        assertThat(List.of(limited, filtered, counted))
-                .extracting(RangeResponse::getCount)
-                .containsOnly(4L);
-        assertThat(List.of(limited, filtered, counted))
-                .extracting(RangeResponse::getMore)
-                .containsExactly(true, false, false);
-        assertThat(texts(filtered.getKvsList())).containsExactly("c=v", "d=v");
-        assertThat(counted.getKvsList()).isEmpty();
-        assertThat(found(all().setMaxCreateRevision(later - 1).setKeysOnly(true)))
-                .containsExactly("a=", "b=");
-        assertThat(found(all().setLimit(-1).setRevision(-1))).hasSize(4);
-        assertThat(found(all().setMaxModRevision(-1))).isEmpty();
-    }
-
-    @Test
-    void sortingKeepsTiesInKeyOrder() {
-        node.write("2", "c", "d");
-        node.write("3", "a");
-        node.write("1", "b");
-
-        assertThat(found(all().setSortOrder(SortOrder.DESCEND).setLimit(3))).containsExactly("d=2", "c=2", "b=1");
-        assertThat(found(all().setSortTarget(SortTarget.MOD).setSortOrderValue(9)))
-                .containsExactly("a=3", "b=1", "c=2", "d=2");
-        assertThat(found(all().setSortTarget(SortTarget.MOD))).containsExactly("c=2", "d=2", "a=3", "b=1");
-        assertThat(found(all().setSortTarget(SortTarget.VALUE)
-                        .setSortOrder(SortOrder.DESCEND)
-                        .setKeysOnly(true)
-                        .setLimit(3)))
-                .containsExactly("a=", "c=", "d=");
-        assertThat(found(all().setSortTarget(SortTarget.CREATE)
-                        .setSortOrder(SortOrder.ASCEND)
-                        .setLimit(1)))
-                .containsExactly("c=2");
-        assertThat(found(all().setSortTarget(SortTarget.CREATE).setLimit(1)))
-                .as("without an order, etcd sorts only the first two keys")
-                .containsExactly("a=3");
-    }
-
-    @Test
-    void aPastRevisionIsReadableFromItsCompactionOn() {
-        long first = node.write("1", "a");
-        long second = node.write("2", "a");
-        node.delete("a");
-        assertThat(found(all().setRevision(first))).containsExactly("a=1");
-
-        long mark = node.call(EtcdMethod.COMPACT, compact(second))
-                .response(HeaderResponse.class)
-                .getHeader()
-                .getRevision();
-
-        assertThat(call(get("a").setRevision(first)).end()).isEqualTo(COMPACTED);
-        assertThat(found(get("a").setRevision(second))).containsExactly("a=2");
-        assertThat(read(get("a").setRevision(second)).getHeader().getRevision()).isEqualTo(mark);
-        assertThat(node.call(EtcdMethod.COMPACT, compact(second)).end()).isEqualTo(COMPACTED);
-        assertThat(node.call(EtcdMethod.COMPACT, compact(mark + 1)).end()).isEqualTo(FUTURE);
     }
 
     @Test

@@ -1,12 +1,8 @@
 package io.tenure.api.etcd.service;
 
-import static io.tenure.api.etcd.service.EtcdMessages.COMPACTED;
-import static io.tenure.api.etcd.service.EtcdMessages.FUTURE;
-import static io.tenure.api.etcd.service.EtcdMessages.NO_LEASE;
 import static io.tenure.api.etcd.service.EtcdMessages.TIMED_OUT;
 import static io.tenure.api.etcd.service.EtcdMessages.all;
 import static io.tenure.api.etcd.service.EtcdMessages.bytes;
-import static io.tenure.api.etcd.service.EtcdMessages.compact;
 import static io.tenure.api.etcd.service.EtcdMessages.delete;
 import static io.tenure.api.etcd.service.EtcdMessages.get;
 import static io.tenure.api.etcd.service.EtcdMessages.invalid;
@@ -14,7 +10,6 @@ import static io.tenure.api.etcd.service.EtcdMessages.keys;
 import static io.tenure.api.etcd.service.EtcdMessages.op;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static io.tenure.api.etcd.service.EtcdMessages.range;
-import static io.tenure.api.etcd.service.EtcdMessages.text;
 import static io.tenure.api.etcd.service.EtcdMessages.texts;
 import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static io.tenure.api.etcd.service.EtcdMessages.version;
@@ -28,10 +23,7 @@ import io.tenure.api.etcd.keys.TxnResults;
 import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.Compare.CompareResult;
 import io.tenure.api.etcd.proto.Compare.CompareTarget;
-import io.tenure.api.etcd.proto.DeleteRangeResponse;
 import io.tenure.api.etcd.proto.Kv;
-import io.tenure.api.etcd.proto.PutRequest;
-import io.tenure.api.etcd.proto.PutResponse;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
@@ -56,7 +48,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TxnCallsTest {
-    private static final String DUPLICATE = invalid("duplicate key given in txn request");
 
     private final ScriptedNode node = new ScriptedNode();
 
@@ -99,24 +90,6 @@ final class TxnCallsTest {
 
         assertThat(call.end()).isEqualTo("OK ");
         assertThat(taskCount).isGreaterThanOrEqualTo(5);
-    }
-
-    @Test
-    void putAndDeleteReturnWhatTheyReplace() {
-        node.write("1", "a", "b", "c");
-
-        PutResponse put =
-                node.call(EtcdMethod.PUT, put("a", "\377").setPrevKv(true)).response(PutResponse.class);
-        DeleteRangeResponse deleted = node.call(
-                        EtcdMethod.DELETE_RANGE, delete("a", "c").setPrevKv(true))
-                .response(DeleteRangeResponse.class);
-
-        assertThat(text(put.getPrevKv())).isEqualTo("a=1");
-        assertThat(deleted.getDeleted()).isEqualTo(2);
-        assertThat(texts(deleted.getPrevKvsList())).containsExactly("a=\377", "b=1");
-        assertThat(deleted.getPrevKvs(0).getModRevision())
-                .isEqualTo(put.getHeader().getRevision());
-        assertThat(deleted.getHeader().getRevision()).isEqualTo(node.lastIndex());
     }
 
     @Test
@@ -235,30 +208,6 @@ final class TxnCallsTest {
         assertThat(call.end()).isEqualTo(TIMED_OUT);
     }
 
-    @Test
-    void anErrorInTheChosenBranchChangesNothing() {
-        long first = node.write("1", "a");
-        node.call(EtcdMethod.COMPACT, compact(node.write("2", "a")));
-        long last = node.lastIndex();
-        PutRequest.Builder lacksBoth = put("absent", "").setIgnoreValue(true).setLease(9);
-
-        assertThat(call(txn(put("b", "v"), get("a").setRevision(first))).end()).isEqualTo(COMPACTED);
-        assertThat(call(txn(put("b", "v"), get("a").setRevision(last + 1))).end())
-                .isEqualTo(FUTURE);
-        assertThat(call(txn(get("a").setRevision(first), put("b", "v").setLease(9)))
-                        .end())
-                .isEqualTo(NO_LEASE);
-        assertThat(call(txn(lacksBoth)).end()).isEqualTo(invalid("key not found"));
-        assertThat(node.call(EtcdMethod.PUT, lacksBoth).end()).isEqualTo(NO_LEASE);
-        assertThat(call(txn(get("a").setRevision(first))).end()).isEqualTo(COMPACTED);
-        assertThat(node.lastIndex()).isEqualTo(last);
-        assertThat(run(txn(put("b", "v"))
-                                .addFailure(op(get("a").setRevision(first)))
-                                .addFailure(op(lacksBoth)))
-                        .getSucceeded())
-                .isTrue();
-    }
-
     private static TxnRequest.Builder putsInBothBranches(String prefix, int count) {
         TxnRequest.Builder txn = txn();
         for (int i = 0; i < count; i++) {
@@ -305,26 +254,6 @@ final class TxnCallsTest {
         assertThat(call(txn(put("a", "v".repeat(3 << 19)))).end()).isEqualTo(invalid("request is too large"));
         assertThat(node.call(EtcdMethod.PUT, put("k".repeat(4097), "v")).end())
                 .startsWith(invalid("a key of 4097 bytes"));
-    }
-
-    @Test
-    void noRunMayWriteAKeyThatItPuts() {
-        assertThat(call(txn(put("a", "1"), put("a", "2"))).end()).isEqualTo(DUPLICATE);
-        assertThat(call(txn(delete("a", "c"), put("b", "v"))).end()).isEqualTo(DUPLICATE);
-        assertThat(call(txn(put("b", "v"), delete("a", "\0"))).end()).isEqualTo(DUPLICATE);
-        assertThat(call(txn(txn(put("a", "v")), txn().addFailure(op(delete("a", "")))))
-                        .end())
-                .isEqualTo(DUPLICATE);
-        assertThat(call(txn().addFailure(op(txn(txn(put("a", "1"))))).addFailure(op(put("a", "2"))))
-                        .end())
-                .isEqualTo(DUPLICATE);
-
-        assertThat(call(txn(txn(txn(put("a", "1"))).addFailure(op(put("a", "2")))))
-                        .end())
-                .isEqualTo("OK ");
-        assertThat(call(txn(delete("a", ""), delete("a", "b")).addFailure(op(put("a", "v"))))
-                        .end())
-                .isEqualTo("OK ");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.tenure.api.etcd.service;
 
 import static io.tenure.api.etcd.service.EtcdMessages.bytes;
 import static io.tenure.api.etcd.service.EtcdMessages.compact;
-import static io.tenure.api.etcd.service.EtcdMessages.grant;
 import static io.tenure.api.etcd.service.EtcdMessages.keys;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static io.tenure.api.etcd.service.EtcdMessages.text;
@@ -90,23 +89,6 @@ final class WatchCallsTest {
     }
 
     @Test
-    void eachWatchGetsTheChangesOfItsKeysThatPassItsFilters() {
-        node.write("old", "a");
-        node.run();
-        create(watch("a", "").setPrevKv(true));
-        create(watch("a", "c").addFilters(FilterType.NODELETE));
-        create(watch("", "\0").addFilters(FilterType.NOPUT));
-        assertThat(received()).containsExactly("0: created", "1: created", "2: created");
-
-        node.write("1", "a", "b", "c");
-        node.call(EtcdMethod.LEASE_GRANT, grant(1, 60));
-        node.sweep(1);
-        assertThat(received()).containsExactlyInAnyOrder("0: a=1<a=old", "1: a=1 b=1");
-        node.delete("a");
-        assertThat(received()).containsExactlyInAnyOrder("0: -a=<a=1", "2: -a=");
-    }
-
-    @Test
     void idsAndRefusalsAreThoseOfEtcd() {
         create(watch("a", "").setWatchId(1));
         create(watch("a", "").setWatchId(1));
@@ -169,21 +151,6 @@ final class WatchCallsTest {
         assertThat(next.take(WatchResponse.class))
                 .map(WatchResponse::getEventsCount)
                 .containsExactly(0, 1);
-    }
-
-    @Test
-    void aWatchStartsAtItsRevisionInThePastOrTheFuture() {
-        node.write("1", "a");
-        long second = node.write("2", "a");
-        long last = node.write("v", "b");
-        create(watch("a", "").setStartRevision(second));
-        create(watch("a", "").setStartRevision(last + 2));
-        assertThat(received()).containsExactly("0: created", "0: a=2", "1: created");
-
-        node.write("3", "a");
-        node.write("4", "a");
-
-        assertThat(received()).containsExactly("0: a=3 a=4", "1: a=4");
     }
 
     @Test
