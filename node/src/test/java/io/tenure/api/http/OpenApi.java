@@ -61,6 +61,10 @@ public final class OpenApi {
         check(resolve(response).requiredAt("/content/application~1json/schema"), body, method + " " + target);
     }
 
+    public void checkEvent(JsonNode data) {
+        check(document.at("/components/schemas/WatchEvent"), data, "an event");
+    }
+
     void check(JsonNode reference, JsonNode value, String where) {
         JsonNode schema = resolve(reference);
         if (schema.has("oneOf")) {

@@ -119,7 +119,7 @@ final class Contenders {
             if (write.reply().isError()
                     || !run.access().allows(put)
                     || !run.access().allows(write.effect())
-                    || request.getSerializedSize() > Cluster.SIZES.valueBytesMax()) {
+                    || put.getValue().size() > Cluster.SIZES.valueBytesMax()) {
                 EtcdReply refusal = call.next();
                 assertThat(refusal.isError()).as("%s is a refusal", refusal).isTrue();
                 EtcdJudge.check(run, put, refusal);

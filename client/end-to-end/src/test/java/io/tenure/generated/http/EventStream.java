@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.json.JsonMapper;
 
 /** One watch as server-sent events, which must be the changes of the model. */
 final class EventStream implements Run.Watcher {
@@ -81,6 +82,7 @@ final class EventStream implements Run.Watcher {
             List<String> event = http.readBlock();
             Map<?, ?> data = HttpMeaning.parse(Patterns.bytes(event.getLast().substring("data: ".length())));
             if (event.contains("event: changes")) {
+                Response.API.checkEvent(JsonMapper.shared().valueToTree(data));
                 assertThat(event).contains("id: " + data.get("position"));
                 return data;
             } else if (!event.contains("event: trouble")) {

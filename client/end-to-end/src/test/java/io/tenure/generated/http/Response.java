@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A response of the HTTP port. The names of its headers are in lower case. */
 record Response(int status, Map<String, String> headers, ByteString body) {
-    private static final OpenApi API = new OpenApi();
+    static final OpenApi API = new OpenApi();
 
     /** Sends a request on a new connection, which the caller closes. */
     static RawHttp open(Run run, int node, Request request) throws IOException {

@@ -49,7 +49,8 @@ final class Scripts {
 
     private void run() throws IOException {
         boolean isReadOnly = run.draw().oneIn(4);
-        String text = "return {}";
+        boolean fails = run.draw().oneIn(6);
+        String text = fails ? "local late = nil + #{}" : "return {}";
         for (List<String> words : RedisCalls.several(redis, 4)) {
             String longer = text.substring(0, text.length() - 1) + call(words) + ",}";
             if (!redis.meaningOf(words).isMalformed() && longer.length() <= SIZES.valueBytesMax()) {
@@ -69,7 +70,7 @@ final class Scripts {
                 : redis.send(List.of(words)).getFirst();
         Predicate<ByteString> right = isReadOnly ? run.user()::mayRead : run.user()::mayWrite;
         if (keys.stream().map(redis::stored).allMatch(right)) {
-            check(reply, isReadOnly);
+            check(reply, isReadOnly, fails);
         } else {
             Patterns.require(reply, RedisMeaning.DENIED, "The reply");
         }
@@ -109,8 +110,8 @@ final class Scripts {
         return call.toString();
     }
 
-    /** A call that is refused fails alone. A script that exceeds a limit as a whole has no effect. */
-    private void check(String reply, boolean isReadOnly) {
+    /** A refused call fails alone, and a script that fails keeps its writes. One that exceeds a limit has no effect. */
+    private void check(String reply, boolean isReadOnly, boolean fails) {
         long revision = run.beforeNextChange();
         List<RedisMeaning> done = new ArrayList<>();
         TransactionEvaluation all = evaluate(done, revision);
@@ -134,7 +135,7 @@ final class Scripts {
         }
         if (!run.access().allows(all.effect()) && reply.startsWith("-NOPERM")) {
             return;
-        } else if (reply.startsWith("-ERR") && mayBeTooLarge) {
+        } else if (reply.startsWith("-ERR") && !reply.contains("user_script") && mayBeTooLarge) {
             return;
         }
         assertThat(!all.isInvalid() && run.access().allows(all.effect()))
@@ -142,7 +143,10 @@ final class Scripts {
                 .isTrue();
         String expected = RedisMeaning.ofAll(done).wording().of(all.reply().getStepsList(), run.nowMillis());
         // Lua rounds large integers.
-        Patterns.require(reply, expected.replaceAll(":-?\\d{16,}", ":<text>"), "The reply");
+        Patterns.require(
+                reply,
+                fails ? "-ERR user_script:1: <text>" : expected.replaceAll(":-?\\d{16,}", ":<text>"),
+                "The reply");
         run.expect(all.effect());
     }
 
