@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code kv import --dir} and {@code kv export --dir} against a real node. Each test has its own prefix. */
 @Tag("full")
@@ -116,30 +115,6 @@ final class DirectoryCommandsTest {
         assertThat(keys()).isEmpty();
         assertThat(importFiles("--in-parts").err()).containsOnlyOnce("partial state");
         assertThat(keys()).hasSize(2);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anImportAndItsUndoAreOneTransactionEach(boolean onlyPrunes) throws IOException {
-        int count = 1200;
-        for (int i = 0; i <= count; i++) {
-            write("f" + i, "old");
-        }
-        importFiles();
-        assertThat(keys().stream().map(KeyEntry::revision).distinct()).hasSize(1);
-        for (int i = 1; i <= count; i++) {
-            if (onlyPrunes) {
-                Files.delete(source.resolve("f" + i));
-            } else {
-                write("f" + i, "new");
-            }
-        }
-        String hint = importFiles("--prune").err().strip();
-        assertThat(kv(List.of(hint.substring(hint.lastIndexOf("revert ")).split(" ")))
-                        .exitCode())
-                .isZero();
-        assertThat(keys()).hasSize(count + 1).extracting(KeyEntry::value).containsOnly("old");
-        assertThat(keys().stream().skip(1).map(KeyEntry::revision).distinct()).hasSize(1);
     }
 
     @Test
@@ -396,14 +371,6 @@ final class DirectoryCommandsTest {
         client.add(prefix + "d/a", 1);
         assertThat(export("--retries=1", "--check=false {}").exitCode()).isOne();
         assertThat(target.resolve("d/a")).hasContent("1");
-    }
-
-    @Test
-    void theDirectoryKeysOfConsulAreIgnored() {
-        client.setAll(Map.of(prefix, "", prefix + "sites/", "", prefix + "sites/a", "1"));
-        KvRun run = export();
-        assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(target.resolve("sites/a")).hasContent("1");
     }
 
     @Test

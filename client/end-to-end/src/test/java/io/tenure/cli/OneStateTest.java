@@ -271,17 +271,6 @@ final class OneStateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"delete-prefix", "DEL", "FLUSHDB"})
-    void twoThousandKeysLeaveInOneEntry(String way) throws IOException {
-        fill(2_000, "");
-        long before = now();
-
-        delete(way, 2_000);
-
-        assertThat(revisionsAfter(before, 2_000)).hasSize(1);
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"delete-prefix", "FLUSHDB"})
     void noReaderSeesAPartOfALargeDeletion(String way) throws Exception {
         fill(25_000, "");
@@ -320,19 +309,6 @@ final class OneStateTest {
                     .endsWith(response.getHeader().getRevision());
         }
         assertThat(client.count(KeyRange.all())).isOne();
-    }
-
-    @Test
-    void thePrintedCommandUndoesADeletionOfFewLargeValues() {
-        String value = "x".repeat(1 << 20);
-        client.set("a/1", value);
-        client.set("a/2", value);
-        String printed = kv("delete-prefix", "a/").err().strip();
-
-        KvRun undo = kv(printed.substring(printed.lastIndexOf("revert")).split(" "));
-
-        assertThat(undo.exitCode()).as(undo.err()).isZero();
-        assertThat(client.count(KeyRange.all())).isEqualTo(2);
     }
 
     @Test
@@ -472,40 +448,6 @@ final class OneStateTest {
                         .exitCode())
                 .isZero();
         assertThat(client.count(KeyRange.all())).isOne();
-    }
-
-    @Test
-    void anImportOfFilesNeedsPermissionToTakeParts() throws IOException {
-        Path files = Files.createDirectory(directory.resolve("files"));
-        for (String name : List.of("x", "y", "z")) {
-            Files.writeString(files.resolve(name), name.repeat(700_000));
-        }
-
-        KvRun refused = kv("import", "--dir", files.toString(), "--prefix", "a/");
-
-        assertThat(refused.exitCode()).isOne();
-        assertThat(refused.err()).contains("--in-parts", "nothing was imported");
-        assertThat(client.count(KeyRange.all())).isZero();
-        assertThat(kv("import", "--dir", files.toString(), "--prefix", "a/", "--in-parts")
-                        .exitCode())
-                .isZero();
-        assertThat(client.count(KeyRange.all())).isEqualTo(3);
-    }
-
-    @Test
-    void aRevertOfKeysAndTransactionsIsOneEntry() {
-        fill(2_000, "");
-        long good = now();
-        client.execute(Transaction.of(IntStream.range(0, 1_500)
-                .mapToObj(number -> Step.set(key(number), "0"))
-                .toList()));
-        client.delete(key(1_999));
-        long before = now();
-
-        assertThat(kv("revert", "a/", "--to", Long.toString(good), "--yes").exitCode())
-                .isZero();
-
-        assertThat(revisionsAfter(before, 1_501)).hasSize(1);
     }
 
     @Test

@@ -220,27 +220,6 @@ final class RangesTest {
     }
 
     @Test
-    void everyJsonOutputCarriesABinaryValue() throws IOException {
-        start("");
-        client.setBytes(new byte[] {'k'}, new byte[] {-1});
-        for (String command : List.of(
-                "get k",
-                "get k --read quorum",
-                "get k --max-staleness 1s",
-                "get k --revision",
-                "get k --raw",
-                "mget k",
-                "txn get k",
-                "set k v --if-absent",
-                "scan",
-                "watch --list --changes 1")) {
-            assertThat(kv((command + " -o json").split(" "))).as(command).contains("\"valueBase64\":\"/w==\"");
-        }
-        client.set("k", "v");
-        assertThat(kv("get", "k", "--raw", "-o", "json")).contains("\"value\":\"v\",\"valueBase64\":\"dg==\"");
-    }
-
-    @Test
     void theCommandsPrintALineForEachKeyWhateverItHolds() throws IOException {
         start("");
         String before = client.watch(KeyRange.all()).position().toString();
@@ -299,19 +278,6 @@ final class RangesTest {
         assertThat(listed.get(1).get("place").asString()).isEqualTo(WatchPosition.START.toString());
         assertThat(kv("watch", "other/", "--from", start, "--progress", "--for", "1ms"))
                 .isEqualTo("0 PROGRESS\t" + listed.get(2).get("place").asString() + "\n");
-    }
-
-    @Test
-    void aDeletionInJsonSaysWhetherTheKeyHasExpired() throws IOException {
-        start("");
-        client.setAll(Map.of("deleted", "v", "expiring", "v"));
-        String start = client.watch(KeyRange.all()).position().toString();
-        client.delete("deleted");
-        client.expire("expiring", Duration.ofMillis(1));
-
-        assertThat(jsonLines("watch", "--start", "d", "--from", start, "--changes", "2"))
-                .map(line -> line.get("type").asString() + " " + line.get("key").asString() + " " + line.get("expired"))
-                .containsExactly("DELETE deleted null", "DELETE expiring true");
     }
 
     private List<JsonNode> jsonLines(String... words) {

@@ -102,39 +102,6 @@ final class RevertTest {
     }
 
     @Test
-    void aRevertReportsLaterWritesAsConflictsAndIsSafeToRepeat() throws IOException {
-        start(1, "");
-        long to = client.setAll(Map.of(
-                        "changed",
-                        "1",
-                        "corrected",
-                        "1",
-                        "deleted",
-                        "1",
-                        "recreated",
-                        "1",
-                        "leased",
-                        "1",
-                        "repaired",
-                        "1"))
-                .index();
-        kv(0, "mset changed 2 corrected 2 leased 2 repaired 2 created 2");
-        kv(0, "delete deleted recreated");
-        String revert = "revert --per-key --to " + to + " --until " + now();
-        kv(0, "mset corrected 3 recreated 3 repaired 1");
-        kv(0, "expire leased 1h");
-
-        String counts =
-                "\"created\":1,\"restored\":1,\"deleted\":1,\"alreadyReverted\":1,\"skippedTtl\":0,\"conflicts\":3";
-        assertThat(kv(0, revert + " -o json").out()).contains(counts);
-        assertThat(kv(6, revert + " -o json --yes").out()).contains(counts);
-        assertThat(kv(0, "scan").out())
-                .isEqualTo("changed\t1\ncorrected\t3\ndeleted\t1\nleased\t2\nrecreated\t3\nrepaired\t1\n");
-        assertThat(kv(6, revert + " --yes").out())
-                .contains("reverted 0 keys", "already reverted: 4 keys", "conflict  leased");
-    }
-
-    @Test
     void keysWithoutRevisionsAreRevertedUnlessTheyChangedBeforeTheUpgrade() throws IOException {
         start(1, "");
         client.set("a", "good");

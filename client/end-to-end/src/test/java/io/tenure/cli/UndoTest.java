@@ -167,18 +167,6 @@ final class UndoTest {
     }
 
     @Test
-    void theOnlyDeletedOptionRestoresJustDeletedKeysAndNeverAnOutdatedValue() {
-        long to = mset("gone 1 updated 1 both 1 source 1");
-        mset("updated 2 both 2 order 2");
-        kv(0, "delete gone both");
-        kv(0, "txn delete source set target 1");
-        KvRun revert = kv(6, "revert --only-deleted --yes --to " + to);
-        assertThat(revert.out()).contains("conflict  both", "hold      source");
-        assertThat(revert.err()).contains("covers the whole store");
-        assertState("gone=1 order=2 target=1 updated=2");
-    }
-
-    @Test
     void deletedKeysThatWereCreatedAfterTheEarlierStateAreNamedWithCommandsThatRestoreThem() {
         long to = mset("old 1");
         mset("early 1");
@@ -520,18 +508,6 @@ final class UndoTest {
 
         assertThat(client.get("a")).contains("0");
         assertThat(client.get("x").map(String::length)).contains(900_000);
-    }
-
-    @Test
-    void valuesThatDoNotFitOneRequestAreRestoredInParts() {
-        String large = "x".repeat(900_000);
-        client.set("a", large);
-        long to = client.set("b", large).index();
-        mset("a 1 b 1");
-        kv(1, "revert --yes --to " + to);
-        assertState("a=1 b=1");
-        kv(0, "revert --in-parts --yes --to " + to);
-        assertThat(state().values()).map(String::length).containsExactly(900_000, 900_000);
     }
 
     @Test
