@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.reference.Scans;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -22,7 +23,10 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** One command line with JSON output. It spells its keys and values as text, or as hex digits if it has to. */
+/**
+ * One command line whose output is JSON unless it is drawn as text. It spells its keys and values as text, or as hex
+ * digits if it has to.
+ */
 public final class KvCommand {
     static final ObjectMapper JSON = new ObjectMapper();
 
@@ -35,6 +39,7 @@ public final class KvCommand {
     private final List<Map.Entry<String, Object>> options = new ArrayList<>();
     private final List<Object> operands = new ArrayList<>();
     private boolean isHex;
+    private boolean isText;
     private KvRun result;
 
     public KvCommand(Run run, String name) {
@@ -45,6 +50,43 @@ public final class KvCommand {
     KvCommand maybeHex() {
         isHex |= run.draw().oneIn(5);
         return this;
+    }
+
+    /** Sometimes asks for text, and returns whether it did. */
+    boolean drawText() {
+        isText = run.draw().oneIn(3);
+        return isText;
+    }
+
+    /** Returns bytes as a field of a line of text. */
+    String field(ByteString bytes) {
+        boolean isUtf8 = bytes.isValidUtf8();
+        return isHex
+                ? spell(bytes)
+                : bytes.toString(isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1)
+                        .chars()
+                        .mapToObj(unit -> switch (unit) {
+                            case '\\' -> "\\\\";
+                            case '\n' -> "\\n";
+                            default ->
+                                unit < ' ' || (!isUtf8 && unit > '~')
+                                        ? "\\x%02x".formatted(unit)
+                                        : Character.toString(unit);
+                        })
+                        .collect(Collectors.joining());
+    }
+
+    /** Returns a value as it is printed alone, or as one of several lines. */
+    String printed(ByteString value, boolean isAlone) {
+        if (!value.isValidUtf8()) {
+            return HexFormat.of().formatHex(value.toByteArray());
+        }
+        return isAlone || value.toStringUtf8().chars().allMatch(unit -> unit >= ' ') ? spell(value) : field(value);
+    }
+
+    void requireText(int exitCode, Stream<String> lines) {
+        require(exitCode);
+        assertThat(result.out()).isEqualTo(lines.map(line -> line + "\n").collect(Collectors.joining()));
     }
 
     public KvCommand add(Object... words) {
@@ -99,7 +141,7 @@ public final class KvCommand {
 
     int execute() {
         List<String> words = new ArrayList<>(List.of(name.split(" ")));
-        flag("--hex", isHex).option("--output", "json");
+        flag("--hex", isHex).flag("--output=json", !isText);
         options.forEach(option -> words.add(option.getKey() + spell(option.getValue())));
         words.add("--");
         operands.forEach(word -> words.add(spell(word)));

@@ -16,6 +16,7 @@ import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.PastChange;
 import io.tenure.reference.Scans;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -76,12 +77,28 @@ public final class KvReads {
         long revision = drawState(run, command);
         boolean isRequired = command.drawFlag("--require", 3);
         KeyVersion version = run.model().version(key, revision);
-        if (command.run(Grounds.ofPast(run, Scans.only(key), revision))) {
-            command.require(
-                    isRequired && !version.hasValue() ? 4 : 0,
-                    List.of(found(command, key, version)),
-                    version.hasValue() ? "" : "revision");
+        boolean isText = command.drawText();
+        boolean showsRevision = command.drawFlag("--revision", 3);
+        boolean isRaw = !isText && command.drawFlag("--raw", 3);
+        int exitCode = isRequired && !version.hasValue() ? 4 : 0;
+        // Some ways to read refuse to print bytes as text, and the others print hex digits.
+        if (!command.run(Grounds.ofPast(run, Scans.only(key), revision)
+                .orGone(false, isText && !version.getValue().isValidUtf8()))) {
+            return;
+        } else if (isText) {
+            command.requireText(
+                    exitCode,
+                    Stream.of(Long.toString(version.getRevision()), command.printed(version.getValue(), true))
+                            .skip(exitCode != 0 ? 2 : showsRevision ? 0 : 1));
+            return;
         }
+        Map<String, Object> found = found(command, key, version);
+        if (isRaw && version.hasValue()) {
+            found.put(
+                    "valueBase64",
+                    Base64.getEncoder().encodeToString(version.getValue().toByteArray()));
+        }
+        command.require(exitCode, List.of(found), version.hasValue() ? "" : "revision");
     }
 
     private static void getMany(Run run) {
@@ -90,7 +107,14 @@ public final class KvReads {
                 .toList();
         KvCommand command = new KvCommand(run, "mget").maybeHex().add(keys.toArray());
         drawMode(run, command);
-        if (command.run(Grounds.ofKeys(run, keys))) {
+        boolean isText = command.drawText();
+        boolean isServed = command.run(Grounds.ofKeys(run, keys));
+        if (isServed && isText) {
+            command.requireText(
+                    0,
+                    keys.stream()
+                            .map(key -> command.printed(run.draw().version(key).getValue(), false)));
+        } else if (isServed) {
             command.require(
                     0,
                     List.of(command.object(
@@ -124,7 +148,20 @@ public final class KvReads {
         boolean isKeysOnly = command.drawFlag("--keys-only", 4);
         boolean isCount = command.drawFlag("--count", 6);
         int limit = isCount ? Integer.MAX_VALUE : drawLimit(run, command, Integer.MAX_VALUE);
-        if (command.run(Grounds.ofPast(run, span, revision))) {
+        boolean isText = !isCount && command.drawText();
+        boolean isServed = command.run(Grounds.ofPast(run, span, revision));
+        if (isServed && isText) {
+            command.requireText(
+                    0,
+                    keys.stream()
+                            .limit(limit)
+                            .map(key -> command.field(key.getKey())
+                                    + (isKeysOnly
+                                            ? ""
+                                            : "\t"
+                                                    + command.field(
+                                                            key.getVersion().getValue()))));
+        } else if (isServed) {
             command.require(
                     0,
                     isCount

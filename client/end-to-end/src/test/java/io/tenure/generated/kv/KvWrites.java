@@ -180,7 +180,21 @@ public final class KvWrites {
                 default -> {}
             }
         }
-        check(run, command, txn);
+        if (!command.drawText()) {
+            check(run, command, txn);
+        } else if (command.run(Grounds.of(run.evaluate(txn.build())))) {
+            TransactionReply reply = run.expect(txn.build()).reply();
+            command.requireText(
+                    reply.getHeld() ? 0 : 4,
+                    IntStream.range(0, reply.getStepsCount()).mapToObj(i -> switch (txn.getSteps(i)
+                            .getKind()) {
+                        case GET ->
+                            command.printed(reply.getSteps(i).getPrevious().getValue(), false);
+                        case DELETE -> reply.getSteps(i).getChanged() ? "1" : "0";
+                        case ADD, APPEND -> Long.toString(reply.getSteps(i).getNumber());
+                        default -> "OK";
+                    }));
+        }
     }
 
     /** Runs a command that is one transaction, and returns whether that has changed something. */
