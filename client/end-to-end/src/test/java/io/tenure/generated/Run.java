@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -229,11 +230,16 @@ public final class Run {
         model.grants()
                 .forEach((id, grant) ->
                         model.keysOfLease(id, revision).forEach(kv -> leaseEnds.put(kv.getKey(), grant.endMillis())));
-        TransactionEvaluation result = new TransactionEvaluation(
+        LongFunction<TransactionEvaluation> writingAt = written -> new TransactionEvaluation(
                 model,
                 request,
-                new TransactionEvaluation.Moment(revision, revision + 1, nowMillis, leaseEnds),
+                new TransactionEvaluation.Moment(revision, written, nowMillis, leaseEnds),
                 Cluster.SIZES);
+        TransactionEvaluation result = writingAt.apply(revision + 1);
+        if (!result.isInvalid() && result.effect().keys().isEmpty()) {
+            // It has no revision of its own, so a step whose key a later one deletes again reports the cluster's.
+            result = writingAt.apply(revision);
+        }
         boolean isDenied = !access().allows(request) || !access().allows(result.effect());
         return new Verdict(isDenied, result.isInvalid(), result.reply(), isDenied ? Effect.NONE : result.effect());
     }
