@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** {@code kv export} and {@code kv import}, with lines and with directories. */
@@ -190,6 +189,10 @@ public final class KvTransfers {
                 false);
     }
 
+    private static List<String> names(List<KeyStep> steps) {
+        return steps.stream().map(step -> step.getKey().toStringUtf8()).toList();
+    }
+
     /** Draws the files of a directory, of which many equal their keys. */
     private static List<KeyStep> drawFiles(Arguments draw, String prefix, Path directory) throws IOException {
         List<KeyStep> files = new ArrayList<>();
@@ -249,17 +252,15 @@ public final class KvTransfers {
                 .orGone(false, mayNeedParts && !allowsParts))) {
             return;
         }
-        Function<List<KeyStep>, List<String>> names =
-                some -> some.stream().map(step -> step.getKey().toStringUtf8()).toList();
         command.require(
                 0,
                 List.of(command.object(
                         "add",
-                        names.apply(added),
+                        names(added),
                         "change",
-                        names.apply(changed),
+                        names(changed),
                         "delete",
-                        names.apply(deleted),
+                        names(deleted),
                         "unchanged",
                         files.size() - added.size() - changed.size(),
                         "keptWithTtl",
