@@ -6,6 +6,7 @@
 #
 # --steps N sets the calls of a seed (default 120), --only REGEX chooses calls by name, and --shrink-seconds N limits
 # the search for a shorter failure (default 60). --keep-going 1 reports every seed that fails.
+# --complete 1 then adds seeds until each call of the product has had a successful result, and fails if one has none.
 #
 # Exit code 0: all seeds have passed; 1: one has failed, and its commands are printed; 2: bad arguments.
 # TENURE_GENERATE_JVM: a -javaagent option for the JVM that runs the nodes.

@@ -1,5 +1,7 @@
 package io.tenure.generated;
 
+import static java.util.Map.entry;
+
 import io.tenure.protocol.Limits;
 import io.tenure.testing.AsciiClassPath;
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,26 +21,22 @@ import java.util.regex.Pattern;
 
 /** The command behind {@code generate.sh}, which describes the options. */
 public final class Generate {
-    static final String SUCCEEDED = "Calls with a successful result: ";
-    private static final Map<String, String> DEFAULTS = Map.of(
-            "--seeds",
-            "1",
-            "--from",
-            "0",
-            "--seed",
-            "",
-            "--steps",
-            "120",
-            "--only",
-            "",
-            "--shrink-seconds",
-            "60",
-            "--keep-going",
-            "0");
+    /** The most seeds that {@code --complete} adds. */
+    private static final int AIMED_SEEDS_MAX = 20;
+
+    private static final Map<String, String> DEFAULTS = Map.ofEntries(
+            entry("--seeds", "1"),
+            entry("--from", "0"),
+            entry("--seed", ""),
+            entry("--steps", "120"),
+            entry("--only", ""),
+            entry("--shrink-seconds", "60"),
+            entry("--keep-going", "0"),
+            entry("--complete", "0"));
 
     private Generate() {}
 
-    public static void main(String[] words) throws IOException, InterruptedException {
+    public static void main(String[] words) throws IOException, InterruptedException, ReflectiveOperationException {
         if (!Boolean.getBoolean(Limits.SHRUNK_PROPERTY)) {
             Process child = inShrunkJvm(words).inheritIO().start();
             Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
@@ -80,7 +79,7 @@ public final class Generate {
         return new ProcessBuilder(command);
     }
 
-    private static int run(Map<String, String> options) throws IOException {
+    private static int run(Map<String, String> options) throws IOException, ReflectiveOperationException {
         Predicate<String> isChosen = Pattern.compile(options.get("--only")).asPredicate();
         List<Call> calls =
                 Calls.ALL.stream().filter(call -> isChosen.test(call.name())).toList();
@@ -89,30 +88,53 @@ public final class Generate {
                     + Calls.ALL.stream().map(Call::name).toList() + ".");
             return 2;
         }
-        long from = Long.parseLong(options.get(options.get("--seed").isEmpty() ? "--from" : "--seed"));
+        long seed = Long.parseLong(options.get(options.get("--seed").isEmpty() ? "--from" : "--seed"));
         long seeds = Long.parseLong(options.get("--seeds"));
-        Set<String> succeeded = new TreeSet<>();
+        Set<String> succeeded = new HashSet<>();
         int failures = 0;
-        for (long seed = from;
-                seed < from + seeds
-                        && (failures == 0 || options.get("--keep-going").equals("1"));
+        for (long end = seed + seeds;
+                seed < end && (failures == 0 || options.get("--keep-going").equals("1"));
                 seed++) {
-            Optional<Sequence.Failure> failure = Sequence.of(seed, Integer.parseInt(options.get("--steps")), calls)
-                    .run(succeeded);
-            if (failure.isPresent()) {
-                System.out.println("Seed " + seed + " has failed in step "
-                        + failure.get().sequence().steps().size() + ".");
-                Sequence.Failure shrunk = Sequence.shrink(
-                        failure.get(), Duration.ofSeconds(Long.parseLong(options.get("--shrink-seconds"))));
-                System.out.println(
-                        "These commands fail on " + shrunk.sequence().nodes() + " node(s) with " + Cluster.SIZES + ":");
-                shrunk.commands().forEach(System.out::println);
-                shrunk.cause().printStackTrace(System.out);
-                failures++;
-            }
+            failures += passes(seed, calls, options, succeeded) ? 0 : 1;
         }
-        System.out.println(SUCCEEDED + String.join(", ", succeeded));
         System.out.println(failures == 0 ? seeds + " seed(s) have passed." : failures + " seed(s) have failed.");
-        return Math.min(failures, 1);
+        return failures == 0 && (options.get("--complete").equals("0") || completes(seed, options, succeeded)) ? 0 : 1;
+    }
+
+    /** Runs further seeds with the calls that have had no successful result, until there is none. */
+    private static boolean completes(long firstSeed, Map<String, String> options, Set<String> succeeded)
+            throws IOException, ReflectiveOperationException {
+        List<String> missing = ProductCalls.missingFrom(succeeded);
+        for (long seed = firstSeed; seed < firstSeed + AIMED_SEEDS_MAX && !missing.isEmpty(); seed++) {
+            System.out.println("Seed " + seed + " aims at " + missing.size() + " call(s).");
+            if (!passes(seed, Calls.aimingAt(missing), options, succeeded)) {
+                return false;
+            }
+            missing = ProductCalls.missingFrom(succeeded);
+        }
+        System.out.println(
+                missing.isEmpty()
+                        ? "Each call has had a successful result."
+                        : "These calls have had no successful result, and are not in exceptions.properties: "
+                                + missing);
+        return missing.isEmpty();
+    }
+
+    /** Runs one seed, and prints the commands of a failure. */
+    private static boolean passes(long seed, List<Call> calls, Map<String, String> options, Set<String> succeeded)
+            throws IOException {
+        Optional<Sequence.Failure> failure = Sequence.of(seed, Integer.parseInt(options.get("--steps")), calls)
+                .run(succeeded);
+        if (failure.isPresent()) {
+            System.out.println("Seed " + seed + " has failed in step "
+                    + failure.get().sequence().steps().size() + ".");
+            Sequence.Failure shrunk =
+                    Sequence.shrink(failure.get(), Duration.ofSeconds(Long.parseLong(options.get("--shrink-seconds"))));
+            System.out.println(
+                    "These commands fail on " + shrunk.sequence().nodes() + " node(s) with " + Cluster.SIZES + ":");
+            shrunk.commands().forEach(System.out::println);
+            shrunk.cause().printStackTrace(System.out);
+        }
+        return failure.isEmpty();
     }
 }
