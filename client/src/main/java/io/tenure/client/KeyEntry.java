@@ -97,7 +97,7 @@ public final class KeyEntry {
 
     /**
      * Returns the ID of the etcd lease that the key was attached to when a scan found it. Such a key lives as long as
-     * that lease, and counts as {@linkplain #isKept kept}. Watches do not report leases.
+     * that lease, and counts as {@linkplain #isKept kept}. A watch reports it only in a listing.
      */
     public OptionalLong lease() {
         return wire.getVersion().getLease() == 0

@@ -20,12 +20,10 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
-import io.tenure.api.http.RawHttp;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -101,21 +99,6 @@ final class EtcdPortTest {
                     .as("the log after these renewals")
                     .isLessThan(lease.getHeader().getRevision() + 10);
             assertThat(cluster.httpGet(0, "/metrics")).containsPattern("tenure_connections\\{.*port=\"etcd\"");
-        }
-    }
-
-    @Test
-    void anHttpWatchListsAKeyWithoutItsLease() throws Exception {
-        try (ClusterWithPorts cluster = ClusterWithPorts.withEtcd(directory, 1, "");
-                GrpcClient etcd = cluster.connectEtcd(0);
-                RawHttp watch = new RawHttp(new Socket(InetAddress.getLoopbackAddress(), cluster.httpPort(0)))) {
-            etcd.await(
-                    Rpc.LEASE_GRANT,
-                    LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build());
-            etcd.await(Rpc.PUT, put("a", "v").toBuilder().setLease(1).build());
-            watch.send("GET /watch?list HTTP/1.1\r\n\r\n").readBlock();
-            assertThat(watch.readBlock()).startsWith("event: progress");
-            assertThat(watch.readBlock().getLast()).contains("\"value\":\"v\"").doesNotContain("lease");
         }
     }
 

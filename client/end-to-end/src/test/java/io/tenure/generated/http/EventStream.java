@@ -105,10 +105,7 @@ final class EventStream implements Run.Watcher {
         }
         assertThat(sorted(found))
                 .isEqualTo(sorted(Scans.all(run.model(), span, seen).stream()
-                        .map(row -> HttpMeaning.fields(
-                                row.getKey(),
-                                row.getVersion().toBuilder().clearLease().build(),
-                                Map.of()))
+                        .map(row -> HttpMeaning.fields(row.getKey(), row.getVersion(), Map.of()))
                         .toList()));
     }
 
