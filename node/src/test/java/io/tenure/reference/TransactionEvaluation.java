@@ -149,7 +149,7 @@ public final class TransactionEvaluation {
     private TransactionReply.Builder run(TransactionRequest request) {
         for (int i = 0; i < request.getConditionsCount(); i++) {
             if (!holds(request.getConditions(i))) {
-                return failed(i, request.getConditions(i).getKey());
+                return failed(i, initial(request.getConditions(i).getKey()));
             }
         }
         TransactionReply.Builder result = TransactionReply.newBuilder().setHeld(true);
@@ -169,15 +169,15 @@ public final class TransactionEvaluation {
                 done = step.getKind() == StepKind.DELETE_RANGE ? deleteRange(step) : run(step);
             }
             if (done == null) {
-                return failed(request.getConditionsCount() + i, step.getKey());
+                return failed(request.getConditionsCount() + i, step.getKind() == StepKind.FAIL ? ABSENT : initial(step.getKey()));
             }
             result.addSteps(done);
         }
         return result;
     }
 
-    private TransactionReply.Builder failed(int position, ByteString key) {
-        return TransactionReply.newBuilder().setFailedAt(position).setFailedKey(initial(key));
+    private static TransactionReply.Builder failed(int position, KeyVersion key) {
+        return TransactionReply.newBuilder().setFailedAt(position).setFailedKey(key);
     }
 
     private StepReply deleteRange(KeyStep step) {

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.sim.faults.CopyFaults;
 import io.tenure.sim.faults.EarlyCommitFaults;
 import io.tenure.sim.faults.Operators;
+import io.tenure.sim.invariants.Successes;
 import io.tenure.sim.world.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +41,7 @@ class SimulationTest {
     private static final LongAdder CHECKS = new LongAdder();
     private static final LongAdder JOINED = new LongAdder();
     private static final LongAdder ETCD_WRITES = new LongAdder();
+    private static final Set<String> SUCCESSES = new ConcurrentSkipListSet<>();
 
     @Test
     void theFirstSeedsMakeProgressAndViolateNoInvariant() {
@@ -121,6 +124,7 @@ class SimulationTest {
     }
 
     private static void check(LongStream seeds) {
+        SUCCESSES.clear();
         LongSummaryStatistics early =
                 seeds.parallel().map(SimulationTest::earlyLeaseReads).summaryStatistics();
         assertThat(early.getAverage())
@@ -142,6 +146,7 @@ class SimulationTest {
         assertThat(ETCD_WRITES.sumThenReset() / early.getCount())
                 .as("writes of etcd clients per seed")
                 .isGreaterThan(5);
+        assertThat(SUCCESSES).as("what has succeeded").containsAll(Successes.required());
     }
 
     private static long earlyLeaseReads(long seed) {
@@ -158,6 +163,7 @@ class SimulationTest {
         WATCHED.add(result.report().watched());
         CHECKS.add(result.report().checks());
         ETCD_WRITES.add(result.report().etcd().getOrDefault("writes", 0L));
+        SUCCESSES.addAll(result.report().successes());
         JOINED.add(result.report().changes().getOrDefault(Operators.Action.JOIN, 0L));
         return result.report().earlyLeaseReads();
     }

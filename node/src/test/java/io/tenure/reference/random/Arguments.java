@@ -13,7 +13,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Draws the arguments of one request from a few keys, values and leases, and around each limit. */
-public record Arguments(RandomGenerator random, Store store, long present, Sizes sizes, User user) {
+public record Arguments(
+        RandomGenerator random, Store store, long present, Sizes sizes, User user, List<ByteString> allKeys) {
     public static final List<User> USERS = List.of(
             User.ROOT,
             new User("alice", List.of(), List.of("a/")),
@@ -48,6 +49,10 @@ public record Arguments(RandomGenerator random, Store store, long present, Sizes
             text("\u00e4"),
             ByteString.fromHex("ff20c3"));
 
+    public Arguments(RandomGenerator random, Store store, long present, Sizes sizes, User user) {
+        this(random, store, present, sizes, user, KEYS);
+    }
+
     public static ByteString text(String text) {
         return ByteString.copyFromUtf8(text);
     }
@@ -73,8 +78,8 @@ public record Arguments(RandomGenerator random, Store store, long present, Sizes
     /** Returns the keys that the user may write, or else read. Sometimes it returns all keys. */
     public List<ByteString> keys() {
         Predicate<ByteString> right = user.writePrefixes().isEmpty() ? user::mayRead : user::mayWrite;
-        List<ByteString> own = KEYS.stream().filter(right).toList();
-        return own.isEmpty() || oneIn(12) ? KEYS : own;
+        List<ByteString> own = allKeys.stream().filter(right).toList();
+        return own.isEmpty() || oneIn(12) ? allKeys : own;
     }
 
     /** Returns any key, and rarely one around the size limit. */

@@ -12,8 +12,12 @@ import io.tenure.reference.Differences;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Draws Tenure's own transactions, with every kind of step and condition. Only etcd's requests lead to a PUT. */
-public record RandomTransactions(Arguments draw) {
+/**
+ * Draws Tenure's own transactions, with every kind of step and condition. Only etcd's requests lead to a PUT.
+ *
+ * @param hasExactTime whether the judge knows the cluster time, so that keys may expire within milliseconds
+ */
+public record RandomTransactions(Arguments draw, boolean hasExactTime) {
     private static final List<StepKind> KINDS = List.of(
             StepKind.GET,
             StepKind.SET,
@@ -28,6 +32,13 @@ public record RandomTransactions(Arguments draw) {
             StepKind.MOVE,
             StepKind.SET_RANGE);
     private static final long BETWEEN_TTLS_MILLIS = 5_000_000;
+
+    private static final List<Long> SHORT_TTLS_MILLIS = List.of(1L, 8L, 30L, 100L, 300L);
+    private static final List<Long> SHORT_EXTENSIONS_MILLIS = List.of(-(1L << 40), 1L, 2L);
+
+    public RandomTransactions(Arguments draw) {
+        this(draw, false);
+    }
 
     public TransactionRequest next() {
         TransactionRequest.Builder txn = TransactionRequest.newBuilder();
@@ -81,12 +92,17 @@ public record RandomTransactions(Arguments draw) {
 
     private void lifetime(KeyStep.Builder step) {
         switch (draw.random().nextInt(10)) {
-            case 0, 1, 2 -> step.setMillisFromNow(draw.ttlMillis());
+            case 0, 1, 2 -> step.setMillisFromNow(ttlMillis(0));
             case 3, 4 -> step.setMillisLater(0);
-            case 5 -> step.setMillisLater(draw.ttlMillis());
+            case 5 -> step.setMillisLater(hasExactTime ? draw.pick(SHORT_EXTENSIONS_MILLIS) : draw.ttlMillis());
             case 6 -> step.setMillisFromNow(-draw.random().nextInt(2));
             default -> {}
         }
+    }
+
+    /** Without the exact time, a condition must keep a margin from the TTLs that steps set. */
+    private long ttlMillis(long marginMillis) {
+        return hasExactTime ? draw.pick(SHORT_TTLS_MILLIS) : draw.ttlMillis() + marginMillis;
     }
 
     public KeyCondition condition() {
@@ -100,9 +116,10 @@ public record RandomTransactions(Arguments draw) {
                     case 2 -> condition.setRevision(revision);
                     case 3 -> condition.setRevisionAtMost(revision);
                     case 4 -> condition.setRevisionNot(revision);
-                    case 5 -> condition.setExpiresWithinMillis(draw.ttlMillis() + BETWEEN_TTLS_MILLIS);
-                    case 6 -> condition.setOutlastsMillis(draw.ttlMillis() - BETWEEN_TTLS_MILLIS);
-                    default -> condition.setDeadlineMillis(draw.oneIn(4) ? 1 : 0);
+                    case 5 -> condition.setExpiresWithinMillis(ttlMillis(BETWEEN_TTLS_MILLIS));
+                    case 6 -> condition.setOutlastsMillis(ttlMillis(-BETWEEN_TTLS_MILLIS));
+                    default ->
+                        condition.setDeadlineMillis(draw.oneIn(4) ? 1 : hasExactTime ? known.getDeadlineMillis() : 0);
                 })
                 .build();
     }

@@ -128,6 +128,7 @@ public final class EtcdResponsesMatchTheLog extends Invariant {
         }
         long revision = EtcdReply.revisionOf(reply.response());
         onReported(revision);
+        nativeResponses.successes().add("etcd " + call.method);
         require(Differences.refusals(call.request).isEmpty(), "{} was not refused", call);
         if (reply.response() instanceof RangeResponse found && call.request instanceof RangeRequest range) {
             long readAt = range.getRevision() > 0 ? range.getRevision() : revision;

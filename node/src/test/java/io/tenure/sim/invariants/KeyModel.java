@@ -4,18 +4,10 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.LeaseKeys;
-import io.tenure.protocol.Limits;
-import io.tenure.protocol.proto.KeySpan;
-import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.PastChange;
-import io.tenure.protocol.proto.TransactionReply;
-import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
-import io.tenure.reference.Scans;
-import io.tenure.reference.Sizes;
 import io.tenure.reference.Store;
-import io.tenure.reference.TransactionEvaluation;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.SessionTag;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +16,6 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -33,10 +24,6 @@ import java.util.Set;
  */
 public final class KeyModel {
     static final KeyVersion ABSENT = KeyVersion.getDefaultInstance();
-    private static final long SOME_TIME = Long.MAX_VALUE;
-
-    /** The reply to a transaction, and the resulting versions of the keys that it touches. */
-    record Evaluation(TransactionReply reply, Map<ByteString, KeyVersion> after) {}
 
     private final Set<ByteString> keys = new LinkedHashSet<>();
     private final Store store = new Store();
@@ -212,67 +199,6 @@ public final class KeyModel {
     /** Returns the index of the last entry up to {@code index} that touches the key. */
     long touchedAt(ByteString key, long index) {
         return Math.max(store.touchedAt(key, index), hidden.touchedAt(key, index));
-    }
-
-    /** Returns the keys of a range that existed at {@code index}, in order. */
-    List<KeyState> scan(KeySpan span, long index) {
-        return Scans.all(store, span, index).stream()
-                .map(each -> state(each.getKey(), asScanned(at(each.getKey(), index))))
-                .toList();
-    }
-
-    static KeyVersion asScanned(KeyVersion version) {
-        return version.getDeadlineMillis() < 0
-                ? version.toBuilder().setKept(true).setDeadlineMillis(SOME_TIME).build()
-                : version;
-    }
-
-    /** The expiry time that a scan gives a kept key depends on the node's cluster time, so this only requires one. */
-    static List<KeyState> comparable(List<KeyState> scanned) {
-        return scanned.stream()
-                .map(each -> each.toBuilder()
-                        .setVersion(comparable(each.getVersion()))
-                        .build())
-                .toList();
-    }
-
-    static KeyVersion comparable(KeyVersion read) {
-        return read.getKept() && read.getDeadlineMillis() >= Limits.KEPT_MILLIS_MIN
-                ? read.toBuilder().setDeadlineMillis(SOME_TIME).build()
-                : read;
-    }
-
-    /** Returns the changes in a key range after {@code afterIndex} and up to {@code index}. */
-    List<KeyState> changes(KeySpan span, long afterIndex, long index) {
-        return store.history(span, afterIndex, index).stream()
-                .filter(change -> change.getKind() != PastChange.Kind.TTL_CHANGED)
-                .map(Scans::asWatched)
-                .toList();
-    }
-
-    private static KeyState state(ByteString key, KeyVersion version) {
-        return KeyState.newBuilder().setKey(key).setVersion(version).build();
-    }
-
-    /** Returns a key as a transaction sees it. {@code leaseEnds} has the expiry time of each attached key's lease. */
-    KeyVersion seen(ByteString key, long index, Map<ByteString, Long> leaseEnds) {
-        return leaseEnds.containsKey(key)
-                ? at(key, index).toBuilder()
-                        .setDeadlineMillis(leaseEnds.get(key))
-                        .build()
-                : at(key, index);
-    }
-
-    /** Evaluates a transaction on the state at {@code index}. The keys that it sets get {@code revision}. */
-    Evaluation evaluate(
-            TransactionRequest request, long index, long revision, long nowMillis, Map<ByteString, Long> leaseEnds) {
-        TransactionEvaluation evaluation = new TransactionEvaluation(
-                store,
-                key -> at(key, index),
-                request,
-                new TransactionEvaluation.Moment(index, revision, nowMillis, leaseEnds),
-                Sizes.UNLIMITED);
-        return new Evaluation(evaluation.reply(), evaluation.after());
     }
 
     public static KeyVersion version(ByteString value, long revision, long deadline) {

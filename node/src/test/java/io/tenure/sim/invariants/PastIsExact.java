@@ -151,14 +151,14 @@ public final class PastIsExact {
 
     private boolean isRight(PastScanRequest request, PastScanReply page) {
         KeyModel model = world.committed().model();
-        List<KeyState> expected = new ArrayList<>(model.scan(request.getSpan(), request.getRevision()));
+        List<KeyState> expected = new ArrayList<>(ExpectedReads.scan(model, request.getSpan(), request.getRevision()));
         if (page.hasRest()) {
-            expected.removeAll(model.scan(page.getRest(), request.getRevision()));
+            expected.removeAll(ExpectedReads.scan(model, page.getRest(), request.getRevision()));
         }
         if (request.getReverse()) {
             Collections.reverse(expected);
         }
-        return KeyModel.comparable(page.getKeysList()).equals(expected);
+        return ExpectedReads.comparable(page.getKeysList()).equals(expected);
     }
 
     private boolean isRight(ChangesRequest request, ChangesReply page) {
@@ -180,7 +180,8 @@ public final class PastIsExact {
         }
         // After a power failure, a node may not know that a deletion was an expiry.
         return listed.equals(
-                world.committed().model().changes(request.getSpan(), after, request.getUntilRevision()).stream()
+                ExpectedReads.changes(world.committed().model(), request.getSpan(), after, request.getUntilRevision())
+                        .stream()
                         .map(change -> change.toBuilder().clearExpired().build())
                         .toList());
     }

@@ -7,6 +7,7 @@ import io.tenure.sim.faults.StateLossFaults;
 import io.tenure.sim.invariants.PastIsExact;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The statistics of one run.
@@ -19,6 +20,7 @@ import java.util.Map;
  * @param foundRunning how often a running node detected corruption
  * @param changes the completed changes of members, by kind
  * @param etcd how often each kind of result of the etcd port was checked
+ * @param successes the names of the steps, conditions and calls that have succeeded
  * @param ledNanos the time from the end of the faults until a leader had a lease and a commit in its term
  * @param recoveredNanos the time from the end of the faults until the first acknowledged write
  * @param digest the fingerprint of the trace, which is equal for equal runs
@@ -51,6 +53,7 @@ public record Report(
         PastIsExact.Tally past,
         Map<Operators.Action, Long> changes,
         Map<String, Long> etcd,
+        Set<String> successes,
         long bytesLost,
         long ledNanos,
         long recoveredNanos,

@@ -13,7 +13,6 @@ import io.tenure.kv.store.OldChanges;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.status.NodeStatus;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.SleepClock;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
@@ -23,7 +22,6 @@ import io.tenure.reference.EtcdReply;
 import io.tenure.replica.Replica;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
-import io.tenure.security.ForwardedCallers;
 import io.tenure.security.Identity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,15 +30,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 
-/**
- * The etcd port of one process: the real service on a simulated loop. As in production, its requests go through the
- * SDK's request logic, over connections that start at its node.
- */
+/** The etcd port of one process: the real service on a simulated loop. */
 final class SimEtcdPort implements StandInNode {
     private static final long MILLI = 1_000_000;
     private static final long NO_INDEX = Long.MAX_VALUE;
@@ -49,11 +43,10 @@ final class SimEtcdPort implements StandInNode {
     private final SimProcess process;
     private final Replica replica;
     private final RandomGenerator random;
-    private final SimClient forwarder;
+    private final SimForwarder forwarder;
     private final EtcdService service;
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final Map<Caller, SimEtcdCall> calls = new LinkedHashMap<>();
-    private final Map<Integer, String> addresses = new TreeMap<>();
 
     /** The call whose request the service is handling right now, or null. */
     private SimEtcdCall served;
@@ -72,9 +65,7 @@ final class SimEtcdPort implements StandInNode {
         this.replica = replica;
         SimNode node = process.node();
         random = new SplittableRandom((world.scenario().seed * 100 + node.id) * 1000 + node.boots);
-        // A reading of the replica's own clock could pause the process, and the forwarder would be entered again.
-        SleepClock time = new SleepClock(node.clock::nanoTime, node.clock::wallMillis);
-        forwarder = SimClient.forwarderOf(world, node.id, time::sinceEpochMillis, random);
+        forwarder = new SimForwarder(world, node, replica, random);
         service = new EtcdService(this, new MetricsPage(false, () -> ""));
         store().onApplied(this::wakeIfApplied);
         afterPass(() -> service.start(() -> isListening = true));
@@ -84,7 +75,7 @@ final class SimEtcdPort implements StandInNode {
         return process.node();
     }
 
-    SimClient forwarder() {
+    SimForwarder forwarder() {
         return forwarder;
     }
 
@@ -174,8 +165,7 @@ final class SimEtcdPort implements StandInNode {
 
     void onDeath() {
         List.copyOf(calls.values()).forEach(SimEtcdCall::onPortDeath);
-        forwarder.logic().close(world.now(), "the process has died");
-        world.timeline().in(0, forwarder::act);
+        forwarder.onDeath();
     }
 
     @Override
@@ -228,10 +218,16 @@ final class SimEtcdPort implements StandInNode {
     public void transact(Caller caller, TransactionRequest transaction, int timeoutMillis, Consumer<Result> then) {
         replica.gateway().portRequests().onWrite();
         List<WriteId> ids = writeIdsOf(caller);
+        Consumer<Result> noting = result -> {
+            if (result instanceof Result.Evaluated evaluated) {
+                world.checker().answers().successes().add(transaction, evaluated.reply());
+            }
+            then.accept(result);
+        };
         forward(
                 caller,
                 timeoutMillis,
-                then,
+                noting,
                 deadline -> forwarder.logic().transact(world.now(), transaction, null, deadline, ids::add));
     }
 
@@ -275,31 +271,15 @@ final class SimEtcdPort implements StandInNode {
     }
 
     private void forward(Caller caller, int timeoutMillis, Consumer<Result> then, LongUnaryOperator start) {
-        followCluster();
-        forwarder.logic().forwardFor(ForwardedCallers.encode(caller));
-        forwarder.onResult(start.applyAsLong(world.now() + timeoutMillis * MILLI), result -> {
-            world.trace().addIfKept(world.now(), () -> "port of " + node() + ": " + EtcdReply.describe(result));
+        forwarder.send(caller, timeoutMillis, start, result -> {
             hasLostOutcome |= isForgotten(result) && ((Result.Failed) result).writeId() != null;
             afterPass(() -> then.accept(result));
         });
-        forwarder.act();
     }
 
     private static boolean isForgotten(Result result) {
         return result instanceof Result.Failed failed
                 && (failed.refusal() == Outcome.SESSION_EXPIRED || failed.refusal() == Outcome.NUMBER_TOO_OLD);
-    }
-
-    private void followCluster() {
-        Map<Integer, String> current = new TreeMap<>();
-        cluster().clientAddresses().forEach((id, address) -> current.put(id, address.toString()));
-        if (!current.equals(addresses)) {
-            addresses.clear();
-            addresses.putAll(current);
-            forwarder.logic().expectCluster(world.now(), replica.gateway().clusterIdentity());
-            forwarder.logic().useMembers(world.now(), current);
-        }
-        forwarder.logic().renewSession(replica.gateway().commitIndex());
     }
 
     @Override

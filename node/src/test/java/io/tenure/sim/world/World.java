@@ -252,6 +252,7 @@ public final class World {
                 past.tally(),
                 operators.tally(),
                 checker.etcd().tally(),
+                checker.answers().successes().names(),
                 lost,
                 ledNanos,
                 recoveredNanos,
@@ -463,7 +464,7 @@ public final class World {
             if (other != null) {
                 timeline.in(random.nextLong(20 * MILLI), () -> other.linkLost(id));
                 if (other.etcdPort() != null) {
-                    other.etcdPort().forwarder().onDeath(process);
+                    other.etcdPort().forwarder().client().onDeath(process);
                 }
             }
         }
