@@ -169,7 +169,9 @@ public final class TransactionEvaluation {
                 done = step.getKind() == StepKind.DELETE_RANGE ? deleteRange(step) : run(step);
             }
             if (done == null) {
-                return failed(request.getConditionsCount() + i, step.getKind() == StepKind.FAIL ? ABSENT : initial(step.getKey()));
+                return failed(
+                        request.getConditionsCount() + i,
+                        step.getKind() == StepKind.FAIL ? ABSENT : initial(step.getKey()));
             }
             result.addSteps(done);
         }

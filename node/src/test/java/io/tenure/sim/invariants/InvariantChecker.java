@@ -25,6 +25,7 @@ public final class InvariantChecker {
     private final NothingExpiresEarly expiry;
     private final ResponsesMatchTheLog answers;
     private final EtcdResponsesMatchTheLog etcd;
+    private final PortResponsesMatchTheLog ports;
     private final RightsHold rights;
     private final ReleaseOnlyAfterStop released;
     private final LeaseInvariants.LeaseCoversRead covered = new LeaseInvariants.LeaseCoversRead();
@@ -105,7 +106,8 @@ public final class InvariantChecker {
         invariants.add(expiry);
         etcd = new EtcdResponsesMatchTheLog(committed, answers, reads, expiry);
         rights = new RightsHold(committed, etcd);
-        invariants.addAll(List.of(etcd, new NoKeyOutlivesItsLease(committed, etcd), rights));
+        ports = new PortResponsesMatchTheLog(committed, answers);
+        invariants.addAll(List.of(etcd, ports, new NoKeyOutlivesItsLease(committed, etcd), rights));
         invariants.add(new KeptKeysAreQuiet(committed));
         costs = new RecoveryIsCheap(nodes);
         invariants.add(costs);
@@ -139,6 +141,10 @@ public final class InvariantChecker {
 
     public EarlyCommitInvariants.OfferIsPublishedFirst offers() {
         return offers;
+    }
+
+    public PortResponsesMatchTheLog ports() {
+        return ports;
     }
 
     public EtcdResponsesMatchTheLog etcd() {

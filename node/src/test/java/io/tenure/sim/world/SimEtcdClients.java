@@ -106,6 +106,9 @@ public final class SimEtcdClients {
         if (world.scenario().hasEtcd) {
             keepCalling();
             versions.begin();
+            SimPortClients others =
+                    new SimPortClients(world, new SplittableRandom(world.scenario().seed ^ 0x5245_5350));
+            repeat(pauseNanosMax / MILLI, port -> others.callAt(port.node()));
             for (int i = 0; i < 2; i++) {
                 watchers.add(new SimEtcdWatcher(world, this, requests, random));
                 watchers.get(i).keepActing(10 * pauseNanosMax);
@@ -269,6 +272,10 @@ public final class SimEtcdClients {
             await("EtcdPortServes", "the port of node " + member + " does not listen", port::isListening);
             readUntilServed(port, () -> served.add(member));
             await("EtcdPortServes", "node " + member + " serves no read", () -> !served.isEmpty());
+            await(
+                    "PortResponsesMatchTheLog",
+                    "a Redis or HTTP call of node " + member + " has not ended",
+                    () -> world.process(member).redisAndHttp().openCalls() == 0);
         }
         await("EtcdPortServes", "a call has not ended", () -> openCount == 0);
         await("LocksAreExclusive", "a call that has given up still has its key", locks::haveAllLeft);

@@ -71,6 +71,7 @@ public final class SimProcess {
     private SimOutbox outbox;
     private PeerInbox peers;
     private SimEtcdPort etcdPort;
+    private SimRedisAndHttp redisAndHttp;
     private boolean alive = true;
     private boolean serving;
     private long pausedUntil;
@@ -211,6 +212,12 @@ public final class SimProcess {
     /** Returns the etcd port, or null if the process has none or does not serve. */
     SimEtcdPort etcdPort() {
         return etcdPort;
+    }
+
+    /** Returns the Redis and HTTP ports, which a process with an etcd port opens on their first use. */
+    SimRedisAndHttp redisAndHttp() {
+        redisAndHttp = redisAndHttp == null ? new SimRedisAndHttp(world, this, replica) : redisAndHttp;
+        return redisAndHttp;
     }
 
     public SimNode node() {

@@ -1,6 +1,7 @@
 package io.tenure.api.redis;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,21 @@ public final class RespClient implements AutoCloseable {
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new BufferedInputStream(socket.getInputStream());
+    }
+
+    private RespClient(byte[] replies) {
+        socket = null;
+        in = new ByteArrayInputStream(replies);
+    }
+
+    /** Returns the replies in these bytes, which must all be complete. */
+    public static List<String> parse(byte[] replies) throws IOException {
+        RespClient reader = new RespClient(replies);
+        List<String> all = new ArrayList<>();
+        while (reader.in.available() > 0) {
+            all.add(reader.read());
+        }
+        return all;
     }
 
     /** Encodes a command as a RESP array of bulk strings. */

@@ -13,6 +13,7 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -27,9 +28,10 @@ final class StringCommands {
 
     /**
      * A key that no client uses. One transaction sets and deletes it to pass a result between steps; it is never
-     * logged.
+     * logged. Its length is fixed, so that the simulator's runs can be repeated.
      */
-    private static final ByteString FLAG = ByteString.copyFromUtf8(Long.toHexString(new SecureRandom().nextLong()));
+    private static final ByteString FLAG =
+            ByteString.copyFromUtf8(HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
 
     private StringCommands() {}
 
