@@ -70,7 +70,7 @@ final class KeyCommands {
         if (!request.word(1).equals("usage")) {
             throw Command.unknownSubcommand(request);
         }
-        Command.requireCount(request, 3, 5);
+        Command.requireCount(request, 3, Integer.MAX_VALUE);
         if (request.count() > 3
                 && (request.count() != 5 || !request.word(3).equals("samples") || request.integer(4) < 0)) {
             throw CommandException.syntax();
