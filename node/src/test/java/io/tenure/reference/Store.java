@@ -220,8 +220,10 @@ public final class Store {
     }
 
     public List<Kv> keysOfLease(long id, long revision) {
-        return keysAt(revision).values().stream()
-                .filter(kv -> id != 0 && kv.getLease() == id)
+        return keys.values().stream()
+                .map(past -> past.floorEntry(revision))
+                .filter(newest -> id != 0 && newest != null && newest.getValue().getLease() == id)
+                .map(Map.Entry::getValue)
                 .toList();
     }
 

@@ -33,7 +33,7 @@ public record RandomTransactions(Arguments draw, boolean hasExactTime) {
             StepKind.SET_RANGE);
     private static final long BETWEEN_TTLS_MILLIS = 5_000_000;
 
-    private static final List<Long> SHORT_TTLS_MILLIS = List.of(1L, 8L, 30L, 100L, 300L);
+    private static final List<Long> SHORT_TTLS_MILLIS = List.of(1L, 8L, 30L, 100L, 300L, 3000L);
     private static final List<Long> SHORT_EXTENSIONS_MILLIS = List.of(-(1L << 40), 1L, 2L);
 
     public RandomTransactions(Arguments draw) {

@@ -149,7 +149,7 @@ public final class Scenario {
      */
     private boolean offersAtAnyDistance;
 
-    /** Whether all nodes have the etcd port. */
+    /** Whether all nodes have the etcd port, and with it the Redis and HTTP ports. */
     public boolean hasEtcd;
 
     private long versionBytes;

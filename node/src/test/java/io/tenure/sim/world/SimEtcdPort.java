@@ -139,6 +139,9 @@ final class SimEtcdPort implements StandInNode {
                             world.now(),
                             () -> "etcd at " + node() + ": " + identity + " " + method + " " + EtcdReply.describe(sent)
                                     + " -> " + reply);
+            if (!reply.isError()) {
+                world.checker().answers().successes().add("etcd " + method);
+            }
             then.accept(reply);
         });
         call.request(sent, () -> {});
