@@ -146,7 +146,10 @@ class SimulationTest {
         assertThat(ETCD_WRITES.sumThenReset() / early.getCount())
                 .as("writes of etcd clients per seed")
                 .isGreaterThan(5);
-        assertThat(SUCCESSES).as("what has succeeded").containsAll(Successes.required()).contains("redis SET", "redis EXEC", "http KEY", "http TTL");
+        assertThat(SUCCESSES)
+                .as("what has succeeded")
+                .containsAll(Successes.required())
+                .contains("redis SET", "redis EXEC", "http KEY", "http TTL");
     }
 
     private static long earlyLeaseReads(long seed) {

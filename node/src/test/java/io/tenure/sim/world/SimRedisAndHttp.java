@@ -81,7 +81,7 @@ final class SimRedisAndHttp implements Forwarder {
         this.replica = replica;
         etcd = process.etcdPort();
         loop.freezeTime();
-        network = new Network(loop.eventLoop(), Transport.NIO, process.clock()::nanoTime);
+        network = new Network(loop.eventLoop(), Transport.NIO, process.clock());
         redis = new EmbeddedRedisPort(network, replica, this);
         ReplicaBridge bridge = new ReplicaBridge(network, replica.gateway(), this, () -> false);
         routes = new Routes(new Serving(Optional.of(bridge), false, false, ""), network, true);
