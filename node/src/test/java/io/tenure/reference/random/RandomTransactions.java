@@ -116,12 +116,23 @@ public record RandomTransactions(Arguments draw, boolean hasExactTime) {
                     case 2 -> condition.setRevision(revision);
                     case 3 -> condition.setRevisionAtMost(revision);
                     case 4 -> condition.setRevisionNot(revision);
-                    case 5 -> condition.setExpiresWithinMillis(ttlMillis(BETWEEN_TTLS_MILLIS));
+                    case 5 ->
+                        condition
+                                .setKey(hasExactTime ? expiringKey() : key)
+                                .setExpiresWithinMillis(ttlMillis(BETWEEN_TTLS_MILLIS));
                     case 6 -> condition.setOutlastsMillis(ttlMillis(-BETWEEN_TTLS_MILLIS));
                     default ->
                         condition.setDeadlineMillis(draw.oneIn(4) ? 1 : hasExactTime ? known.getDeadlineMillis() : 0);
                 })
                 .build();
+    }
+
+    /** Returns a key with a TTL, if there is one. */
+    private ByteString expiringKey() {
+        List<ByteString> found = draw.store().keysAt(draw.present()).keySet().stream()
+                .filter(key -> draw.version(key).getDeadlineMillis() > 0)
+                .toList();
+        return found.isEmpty() ? draw.key() : draw.pick(found);
     }
 
     private KeyCondition comparison() {
