@@ -16,6 +16,8 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.transport.http.HttpInput;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -136,14 +138,33 @@ final class Keys {
                 .thenCompose(result -> {
                     Result.Evaluated evaluated = HttpException.expect(Result.Evaluated.class, result);
                     TransactionReply reply = evaluated.reply();
-                    if (!reply.getHeld() && alternatives.size() > 1) {
-                        return transact(node, id, alternatives.subList(1, alternatives.size()), step, calls, ifHeld);
+                    int next = reply.getHeld() || alternatives.size() == 1 ? 0 : placeOfPresent(alternatives, reply);
+                    if (next > 0) {
+                        List<List<KeyCondition>> reordered = new ArrayList<>(alternatives);
+                        Collections.swap(reordered, 0, next);
+                        return transact(node, id, reordered, step, calls, ifHeld);
                     }
                     return CompletableFuture.completedFuture(
                             reply.getHeld()
                                     ? ifHeld.apply(evaluated)
                                     : notHeld(step.getKey(), reply.getForgotten() ? null : reply.getFailedKey()));
                 });
+    }
+
+    /**
+     * Returns the alternative with the revision that a failed transaction has seen, or -1. Trying all in turn could
+     * miss a key that matches all the time, because a deletion takes its revision back to 0.
+     */
+    private static int placeOfPresent(List<List<KeyCondition>> alternatives, TransactionReply failed) {
+        if (failed.getForgotten()) {
+            throw HttpException.of(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    "not done: the result of comparing the revisions is lost; send the request again");
+        }
+        return alternatives.stream()
+                .map(conditions -> conditions.getFirst().getRevision())
+                .toList()
+                .indexOf(failed.getFailedKey().getRevision());
     }
 
     private static Response written(ByteString key, long revision) {

@@ -48,8 +48,8 @@ public final class Preconditions {
     }
 
     /**
-     * The conditions of a write, which is done if one of the lists succeeds. Try them in this order: revisions only
-     * grow, so if all fail, there was a moment at which the key had none of the revisions.
+     * The conditions of a write, which is done if one of the lists succeeds. If there are several, each begins with
+     * another revision.
      */
     public List<List<KeyCondition>> alternatives(ByteString key) {
         if (ifMatch.revisions().size() > ALTERNATIVES_MAX) {
