@@ -108,9 +108,8 @@ public final class InvariantChecker {
         rights = new RightsHold(committed, etcd);
         ports = new PortResponsesMatchTheLog(committed, answers);
         invariants.addAll(List.of(etcd, ports, new NoKeyOutlivesItsLease(committed, etcd), rights));
-        invariants.add(new KeptKeysAreQuiet(committed));
         costs = new RecoveryIsCheap(nodes);
-        invariants.add(costs);
+        invariants.addAll(List.of(new KeptKeysAreQuiet(committed), costs));
         invariants.addAll(List.of(new FormatIsAgreed(count, committed, state), new FoundingIsAgreed()));
     }
 
