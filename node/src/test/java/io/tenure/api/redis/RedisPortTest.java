@@ -220,6 +220,7 @@ final class RedisPortTest {
                 CLIENT SETNAME "a b" | -ERR Client names cannot contain spaces, newlines or special characters.
                 CLIENT MAINT_NOTIFICATIONS ON | -ERR unknown subcommand 'MAINT_NOTIFICATIONS'
                 "x\\r\\n+OK" | -ERR unknown command 'x??+OK'; <text>
+                MEMORY USAGE a SAMPLES 0 x | -ERR syntax error
                 SELECT 1 | -ERR DB index is out of range
                 SELECT 0 | +OK
                 INFO replication | "txt:# Replication<text>"
