@@ -129,7 +129,7 @@ public record RandomTransactions(Arguments draw, boolean hasExactTime) {
 
     /** Returns a key with a TTL, if there is one. */
     private ByteString expiringKey() {
-        List<ByteString> found = draw.store().keysAt(draw.present()).keySet().stream()
+        List<ByteString> found = draw.allKeys().stream()
                 .filter(key -> draw.version(key).getDeadlineMillis() > 0)
                 .toList();
         return found.isEmpty() ? draw.key() : draw.pick(found);
