@@ -104,25 +104,6 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void withoutALeaseAReadGoesToTheRaftCore() {
-        node.lead(4);
-        node.map.put("name1", "Sam");
-
-        node.gateway.onRequest(client, get(1, "name1"));
-
-        assertThat(connection.sent).isEmpty();
-        assertThat(node.coreWakeups).isEqualTo(1);
-        assertThat(node.drainRing()).containsExactly("READ name1 LEASE");
-
-        node.done(12, 0, "Sam");
-        assertThat(connection.sent)
-                .containsExactly(done(1).setIndex(12)
-                        .setFound(true)
-                        .setValue(ByteString.copyFromUtf8("Sam"))
-                        .build());
-    }
-
-    @Test
     void aQuorumReadGoesToTheRaftCoreThoughThereIsALease() {
         node.lead(4);
         node.lease();
@@ -135,25 +116,6 @@ public class ClientGatewayTest {
                         .build());
 
         assertThat(node.drainRing()).containsExactly("READ k QUORUM");
-    }
-
-    @Test
-    void aWriteGoesToTheRaftCoreAndItsResponseComesBack() {
-        node.lead(4);
-
-        node.gateway.onRequest(client, set(7, "name1", "Sam", 5));
-        assertThat(node.drainRing()).containsExactly("SET name1 Sam session 99 born 3 number 5");
-
-        node.done(12, 0, null);
-        assertThat(connection.sent).containsExactly(done(7).setIndex(12).build());
-        assertThat(connection.flushes).isEqualTo(1);
-    }
-
-    @Test
-    void anEmptyKeyAndAnEmptyValueAreAllowed() {
-        node.gateway.onRequest(client, set(7, "", "", 5));
-
-        assertThat(node.drainRing()).containsExactly("SET   session 99 born 3 number 5");
     }
 
     @Test

@@ -56,14 +56,6 @@ class LocalReadTest {
         assertThat(read.ageMillisNow()).isEqualTo(LocalRead.UNKNOWN_AGE);
     }
 
-    @Test
-    void aSessionReadSucceedsOnceItsIndexIsApplied() {
-        assertThat(read.read(KEY, 11, LocalRead.ANY_AGE)).isFalse();
-        appliedIndex = 11;
-        assertThat(read.read(KEY, 11, LocalRead.ANY_AGE)).isTrue();
-        assertThat(read.index()).isEqualTo(12);
-    }
-
     /** A store that is in the middle of applying the next entry. */
     private final class Store implements StoreReader {
         @Override

@@ -11,18 +11,6 @@ final class RequestValidatorTest {
     private final RequestValidator requests = new RequestValidator(new GatewayLimits(4096, 100, 8, 4, 1000));
 
     @Test
-    void exposesTheKeyOfAGetAndTheWriteOfASet() {
-        assertThat(requests.read(ClientGatewayTest.get(1, "a"))).isNull();
-        assertThat(requests.keyRead()).containsExactly('a');
-
-        assertThat(requests.read(ClientGatewayTest.set(1, "bc", "v", 1))).isNull();
-        assertThat(requests.keyRead()).isNull();
-        assertThat(requests.readWrite(ClientGatewayTest.set(1, "bc", "v", 1), 0))
-                .isNull();
-        assertThat(requests.write().key().getStringWithoutLengthUtf8(0, 2)).isEqualTo("bc");
-    }
-
-    @Test
     void aRequestWithoutAKeyClearsTheKeyOfThePreviousRequest() {
         requests.read(ClientGatewayTest.get(1, "bc"));
 

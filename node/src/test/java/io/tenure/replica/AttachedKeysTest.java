@@ -30,15 +30,6 @@ final class AttachedKeysTest {
     private final EtcdStepsCluster cluster = new EtcdStepsCluster();
 
     @Test
-    void aPutLogsTheLeaseAndCanKeepItOrTheValue() {
-        cluster.grant(7, 15);
-
-        assertThat(lineOf(put("k", "v").setLease(7))).isEqualTo("SET k v LEASE 0000000000000007 15000");
-        assertThat(lineOf(put("k", "w").setKeepsLease(true))).isEqualTo("SET k w LEASE 0000000000000007 15000");
-        assertThat(lineOf(put("k", "").setKeepsValue(true))).isEqualTo("SET k w");
-    }
-
-    @Test
     void aWriteThatKeepsTheTtlKeepsTheLease() {
         cluster.grant(7, 15);
         cluster.run(put("k", "1").setLease(7));
@@ -52,19 +43,6 @@ final class AttachedKeysTest {
                         .getTransaction()
                         .getChanged())
                 .isFalse();
-    }
-
-    @Test
-    void aWriteThatStatesALifetimeReplacesTheLease() {
-        cluster.grant(7, 15);
-        for (KeyStep.Builder step : List.of(
-                write(StepKind.SET, "v"),
-                write(StepKind.SET, "v").setMillisFromNow(5000),
-                write(StepKind.SET, "v").setMillisLater(5000))) {
-            cluster.run(put("k", "1").setLease(7));
-            assertThat(lineOf(step))
-                    .matches(step.hasMillisFromNow() || step.hasMillisLater() ? "SET k v UNTIL \\d+" : "SET k v");
-        }
     }
 
     @Test

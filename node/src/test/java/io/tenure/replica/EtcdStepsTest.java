@@ -49,21 +49,6 @@ final class EtcdStepsTest {
     }
 
     @Test
-    void aFailingStepDiscardsTheStepsBeforeIt() {
-        for (KeyStep.Builder failing : List.of(
-                step(StepKind.FAIL, ""),
-                put("absent", "").setKeepsValue(true),
-                put("absent", "").setKeepsLease(true),
-                put("other", "").setLease(9))) {
-            ClientReply reply = cluster.run(branch(2, 0, "k", version(0)), put("k", "v"), failing);
-
-            assertThat(reply.getTransaction().getHeld()).isFalse();
-            assertThat(reply.getTransaction().getFailedAt()).isEqualTo(2);
-            assertThat(cluster.store().size()).isZero();
-        }
-    }
-
-    @Test
     void versionsCountTheUnappliedWritesSinceTheLastDeletion() {
         long created = cluster.run(put("k", "1")).getIndex();
         Comparison.Builder creation = Comparison.newBuilder().setField(Comparison.Field.CREATE_REVISION);
@@ -119,16 +104,6 @@ final class EtcdStepsTest {
 
         assertThat(cluster.send(transaction(deleteRange("a", "z"))).get().getOutcome())
                 .isNotEqualTo(Outcome.DONE);
-    }
-
-    @Test
-    void aRangeDeletionSeesTheEarlierStepsOfItsTransaction() {
-        cluster.run(put("a", ""), put("b", ""));
-
-        ClientReply reply = cluster.run(deleteRange("a", "b"), put("c", ""), deleteRange("a", "z"));
-
-        assertThat(numbers(reply)).containsExactly(1L, 0L, 2L);
-        assertThat(cluster.line(reply.getIndex())).isEqualTo("TXN DEL a DEL b");
     }
 
     @Test

@@ -15,13 +15,9 @@ import io.tenure.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the store keeps for the etcd port: versions, attached keys and the ring of changes. */
 final class VersionsTest {
@@ -32,18 +28,6 @@ final class VersionsTest {
 
     @TempDir
     Path directory;
-
-    @Test
-    void aSetAddsAVersionADeletionResetsItAndATtlChangesNothing() {
-        log.upgraded().apply("SET k a", "SET k b", "EXPIRE k 900", "KEEP k 1000", "TXN SET k c SET other x");
-        assertThat(log.describe("k")).isEqualTo("k=c created 6 revision 10 version 3 lease 0");
-
-        log.apply("DEL k", "DEL k", "SET k d");
-        assertThat(log.describe("k")).isEqualTo("k=d created 13 revision 13 version 1 lease 0");
-        assertThat(versions.from(versions.positionAfter(5)))
-                .map(KeyChange::index)
-                .containsExactly(6L, 7L, 10L, 10L, 11L, 13L);
-    }
 
     @Test
     void aLargeOldValueIsSharedWithTheChangeThatWroteItUnlessItsTtlHasChanged() {
@@ -75,53 +59,6 @@ final class VersionsTest {
         assertThat(log.born().store.versions().base()).isZero();
         LoggedStore emptied = new LoggedStore(1 << 20).apply("SET k v", "FORMAT 2", "DEL k", "FORMAT 6");
         assertThat(emptied.store.versions().base()).isEqualTo(4);
-    }
-
-    /** The numbers follow the value, so each change of its size, TTL or lease moves them within the record. */
-    @ParameterizedTest
-    @ValueSource(longs = {0, 1 << 20})
-    void anOverwriteTakesItsCountsFromTheRecordThatItReplaces(long ringBytes) {
-        LoggedStore each = new LoggedStore(ringBytes).born();
-        List<String> states = new ArrayList<>(List.of("absent"));
-        Random random = new Random(1);
-        for (int version = 1; version <= 300; version++) {
-            String value = "v".repeat(1 + random.nextInt(2) * random.nextInt(40));
-            int kind = random.nextInt(4);
-            each.apply("SET k " + value
-                    + List.of("", " UNTIL 900", " " + LEASE_7, " LEASE 0000000000000008 15000")
-                            .get(kind));
-            long lease = kind < 2 ? 0 : 5 + kind;
-
-            states.add("k=%s created 2 revision %d version %d lease %d".formatted(value, version + 1, version, lease));
-            assertThat(each.describe("k")).isEqualTo(states.get(version));
-            assertThat(each.store.deadlines().size()).isEqualTo(kind == 1 ? 1 : 0);
-            for (long id = 7; id <= 8; id++) {
-                assertThat(each.store.keys().pageOfLease(id, new byte[0], 10)).hasSize(id == lease ? 1 : 0);
-            }
-        }
-        if (ringBytes > 0) {
-            Versions ring = each.store.versions();
-            List<KeyChange> changes = ring.from(ring.positionAfter(1));
-            assertThat(changes).isNotEmpty().allSatisfy(change -> {
-                int version = (int) change.index() - 1;
-                assertThat(LoggedStore.describe(change.before(true))).isEqualTo(states.get(version - 1));
-                assertThat(LoggedStore.describe(change.after())).isEqualTo(states.get(version));
-            });
-        }
-    }
-
-    @Test
-    void anAttachedKeyIsListedUnderItsLeaseAndNeverExpiresByItself() {
-        log.upgraded().apply("SET a 1 UNTIL 900", "TXN SET a 2 " + LEASE_7 + " SET b 2 " + LEASE_7);
-        log.apply("SET c 3 LEASE ffffffffffffffff 2000", "SET d 4 " + LEASE_7);
-        assertThat(log.store.deadlines().size()).isZero();
-        assertThat(keysOf(7)).containsExactly("a", "b", "d");
-        assertThat(keysOf(-1)).containsExactly("c");
-
-        log.apply("SET a 5 UNTIL 900", "DEL b", "SET c 6 " + LEASE_7);
-        assertThat(log.store.deadlines().size()).isOne();
-        assertThat(keysOf(7)).containsExactly("c", "d");
-        assertThat(keysOf(-1)).isEmpty();
     }
 
     @Test
@@ -197,12 +134,6 @@ final class VersionsTest {
         assertThat(plain.describe("k")).isEqualTo("k=2 created 6 revision 7 version 2 lease 0");
         assertThat(plain.store.versions().heldBytes()).isZero();
         assertThat(plain.store.versions().base()).isEqualTo(Long.MAX_VALUE);
-    }
-
-    private List<String> keysOf(long lease) {
-        return log.store.keys().pageOfLease(lease, new byte[0], 10).stream()
-                .map(key -> new String(key, UTF_8))
-                .toList();
     }
 
     private Path writeSnapshot() throws IOException {

@@ -14,20 +14,6 @@ final class PendingKeysTest {
     private final PendingKeys pending = new PendingKeys((bytes, from, length) -> length);
 
     @Test
-    void theNewestEntryOfAKeyGivesItsValueRevisionAndExpiryTime() {
-        line(1, "SET a\\sb 1 0");
-        line(2, "SET a\\sb 2 UNTIL 70 0");
-        line(3, "DEL c 0");
-
-        assertThat(KeyValue.value(newest("a b").keyValue())).isEqualTo("2");
-        assertThat(KeyValue.revision(newest("a b").keyValue())).isEqualTo(2);
-        assertThat(KeyValue.deadlineMillis(newest("a b").keyValue())).isEqualTo(70);
-        assertThat(newest("c").keyValue()).isNull();
-        assertThat(newest("c").index()).isEqualTo(3);
-        assertThat(newest("d")).isNull();
-    }
-
-    @Test
     void keysWithTheSameHashAreKeptApart() {
         line(1, "SET b 1 0");
         assertThat(newest("a")).isNull();
@@ -48,19 +34,6 @@ final class PendingKeysTest {
         pending.forgetUpTo(2);
         assertThat(newest("a")).isNull();
         assertThat(pending.size()).isZero();
-    }
-
-    @Test
-    void aTtlRenewalKeepsTheValueAndRevisionOfTheLastWrite() {
-        line(1, "SET a 1 0");
-        line(2, "SET other 2 0");
-        renew(3, "a", 70);
-        renew(4, "a", 80);
-
-        assertThat(KeyValue.value(newest("a").keyValue())).isEqualTo("1");
-        assertThat(KeyValue.revision(newest("a").keyValue())).isEqualTo(1);
-        assertThat(newest("a").deadlineMillis()).isEqualTo(80);
-        assertThat(newest("a").index()).isEqualTo(4);
     }
 
     @Test

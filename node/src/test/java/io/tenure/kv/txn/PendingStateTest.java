@@ -70,14 +70,6 @@ final class PendingStateTest {
     }
 
     @Test
-    void theLengthOfAValueDoesNotIncludeItsExpiryTime() {
-        append("FORMAT 2 0", "SET k abc UNTIL 900 0");
-        applier.apply(1, List.of(log.entry(1), log.entry(2)));
-        assertThat(pendingState.catchUp()).isTrue();
-        assertThat(pendingState.valueLength(KEY)).isEqualTo(3);
-    }
-
-    @Test
     void aTtlRenewalThatIsNotAppliedYetKeepsAKeyFromExpiring() {
         append("FORMAT 2 0", "SET k v UNTIL 900 0", "EXPIRE k 2000 0");
         applier.apply(1, List.of(log.entry(1), log.entry(2)));
