@@ -25,8 +25,9 @@ public final class Patterns {
         return ByteString.copyFrom(letters, StandardCharsets.ISO_8859_1);
     }
 
+    /** A key that is overdue and not deleted yet has a TTL of 0, and never a negative one. */
     public static String between(long least, long most) {
-        return "<" + Math.max(0, least) + ".." + most + ">";
+        return "<" + Math.max(0, least) + ".." + Math.max(0, most) + ">";
     }
 
     public static void require(String actual, String expected, String what) {

@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** The clients of the Redis and HTTP ports. They share their keys with {@link SimTransactions} and etcd's clients. */
+/**
+ * The clients of the Redis and HTTP ports. They share their keys with {@link SimTransactions} and etcd's clients. Each
+ * call is one transaction of the model, so there are no scripts, listings, streams or WATCH.
+ */
 final class SimPortClients {
     private static final int OPEN_CALLS_MAX = 3;
     private static final RedisCommands.Connection CONNECTION =
