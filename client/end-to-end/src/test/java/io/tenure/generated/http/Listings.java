@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.logic.value.PositionToken;
 import io.tenure.generated.Cluster;
 import io.tenure.generated.Run;
+import io.tenure.generated.sdk.Grounds;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
@@ -40,7 +41,9 @@ final class Listings {
         boolean isRefused(Run run, Response response, KeySpan span, boolean isInvalid) {
             if (response.isRefused(!run.user().mayRead(span), isInvalid || revision > run.newest())) {
                 return true;
-            } else if (Scans.seesPart(run.model(), span, revision)) {
+            }
+            Grounds grounds = Grounds.ofPast(run, span, revision);
+            if (grounds.isGone() || (grounds.mayBeGone() && response.status() == 410)) {
                 assertThat(response.status()).as("the status within a deletion").isEqualTo(410);
                 return true;
             }
