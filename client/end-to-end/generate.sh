@@ -4,8 +4,9 @@
 #   client/end-to-end/generate.sh --seeds N [--from SEED]   runs many seeds, and stops at the first failure
 #   client/end-to-end/generate.sh --seed SEED               runs one seed
 #
-# --steps N sets the calls of a seed (default 120), --only REGEX chooses calls by name, and --shrink-seconds N limits
+# --steps N sets the calls of a seed (default 400), --only REGEX chooses calls by name, and --shrink-seconds N limits
 # the search for a shorter failure (default 60). --keep-going 1 reports every seed that fails.
+# --threads N sets how many seeds run at once (default 3).
 # --complete 1 then adds seeds until each call of the product has had a successful result, and fails if one has none.
 #
 # Exit code 0: all seeds have passed; 1: one has failed, and its commands are printed; 2: bad arguments.

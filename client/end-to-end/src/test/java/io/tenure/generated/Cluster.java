@@ -127,16 +127,17 @@ public final class Cluster implements AutoCloseable {
                 "etcd " + user.name() + node, GrpcClient.class, () -> nodes.connectEtcd(node, certificate(user)));
     }
 
-    void disconnect() {
-        List<AutoCloseable> open = List.copyOf(connections.values());
-        connections.clear();
-        for (AutoCloseable connection : open.reversed()) {
-            try {
-                connection.close();
-            } catch (Exception e) {
-                throw new IllegalStateException("a connection could not be closed", e);
-            }
+    /** Closes one connection, so that the next use of its name opens another. */
+    public void disconnect(String name) {
+        try {
+            connections.remove(name).close();
+        } catch (Exception e) {
+            throw new IllegalStateException("a connection could not be closed", e);
         }
+    }
+
+    void disconnect() {
+        List.copyOf(connections.keySet()).reversed().forEach(this::disconnect);
     }
 
     @Override

@@ -9,13 +9,20 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -28,7 +35,8 @@ public final class Generate {
             entry("--seeds", "1"),
             entry("--from", "0"),
             entry("--seed", ""),
-            entry("--steps", "120"),
+            entry("--steps", "400"),
+            entry("--threads", "3"),
             entry("--only", ""),
             entry("--shrink-seconds", "60"),
             entry("--keep-going", "0"),
@@ -36,7 +44,7 @@ public final class Generate {
 
     private Generate() {}
 
-    public static void main(String[] words) throws IOException, InterruptedException, ReflectiveOperationException {
+    public static void main(String[] words) throws Exception {
         if (!Boolean.getBoolean(Limits.SHRUNK_PROPERTY)) {
             Process child = inShrunkJvm(words).inheritIO().start();
             Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
@@ -78,7 +86,7 @@ public final class Generate {
         return new ProcessBuilder(command);
     }
 
-    private static int run(Map<String, String> options) throws IOException, ReflectiveOperationException {
+    private static int run(Map<String, String> options) throws Exception {
         Predicate<String> isChosen = Pattern.compile(options.get("--only")).asPredicate();
         List<Call> calls =
                 Calls.ALL.stream().filter(call -> isChosen.test(call.name())).toList();
@@ -89,15 +97,30 @@ public final class Generate {
         }
         long seed = Long.parseLong(options.get(options.get("--seed").isEmpty() ? "--from" : "--seed"));
         long seeds = Long.parseLong(options.get("--seeds"));
-        Set<String> succeeded = new HashSet<>();
-        int failures = 0;
-        for (long end = seed + seeds;
-                seed < end && (failures == 0 || options.get("--keep-going").equals("1"));
-                seed++) {
-            failures += passes(seed, calls, options, succeeded) ? 0 : 1;
+        Set<String> succeeded = ConcurrentHashMap.newKeySet();
+        AtomicLong next = new AtomicLong(seed);
+        AtomicInteger failed = new AtomicInteger();
+        Callable<Void> worker = () -> {
+            for (long own = next.getAndIncrement();
+                    own < seed + seeds
+                            && (failed.get() == 0 || options.get("--keep-going").equals("1"));
+                    own = next.getAndIncrement()) {
+                failed.addAndGet(passes(own, calls, options, succeeded) ? 0 : 1);
+            }
+            return null;
+        };
+        // A seed often waits, because a node lists its newest changes at most ten times a second.
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            for (Future<Void> done :
+                    threads.invokeAll(Collections.nCopies(Integer.parseInt(options.get("--threads")), worker))) {
+                done.get();
+            }
         }
+        int failures = failed.get();
         System.out.println(failures == 0 ? seeds + " seed(s) have passed." : failures + " seed(s) have failed.");
-        return failures == 0 && (options.get("--complete").equals("0") || completes(seed, options, succeeded)) ? 0 : 1;
+        return failures == 0 && (options.get("--complete").equals("0") || completes(seed + seeds, options, succeeded))
+                ? 0
+                : 1;
     }
 
     /** Runs further seeds with the calls that have had no successful result, until there is none. */
@@ -129,10 +152,12 @@ public final class Generate {
                     + failure.get().sequence().steps().size() + ".");
             Sequence.Failure shrunk =
                     Sequence.shrink(failure.get(), Duration.ofSeconds(Long.parseLong(options.get("--shrink-seconds"))));
-            System.out.println(
-                    "These commands fail on " + shrunk.sequence().nodes() + " node(s) with " + Cluster.SIZES + ":");
-            shrunk.commands().forEach(System.out::println);
-            shrunk.cause().printStackTrace(System.out);
+            synchronized (Generate.class) {
+                System.out.println("These commands of seed " + seed + " fail on "
+                        + shrunk.sequence().nodes() + " node(s) with " + Cluster.SIZES + ":");
+                shrunk.commands().forEach(System.out::println);
+                shrunk.cause().printStackTrace(System.out);
+            }
         }
         return failure.isEmpty();
     }

@@ -13,7 +13,8 @@ final class GeneratedTest {
     @Test
     void fixedSeedsAgreeWithTheModelAndLeaveOutNoCall(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("output.txt");
-        Process child = Generate.inShrunkJvm("--from", "6", "--seeds", "3", "--complete", "1", "--shrink-seconds", "20")
+        Process child = Generate.inShrunkJvm(
+                        "--from", "6", "--seeds", "3", "--steps", "120", "--complete", "1", "--shrink-seconds", "20")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

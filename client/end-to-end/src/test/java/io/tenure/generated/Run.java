@@ -79,6 +79,7 @@ public final class Run {
                         .name());
         node = random.nextInt(3) % cluster.size();
         draw = new Arguments(random, model, present, Cluster.SIZES, user);
+        draw = draw.oneIn(3) ? draw.repetitive() : draw;
         stepNanos = System.nanoTime();
         nowMillis = cluster.sdk(User.ROOT)
                 .execute(Transaction.of(Step.get("c")))

@@ -7,14 +7,27 @@ import io.tenure.reference.Scans;
 import io.tenure.reference.Sizes;
 import io.tenure.reference.Store;
 import io.tenure.reference.User;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Draws the arguments of one request from a few keys, values and leases, and around each limit. */
+/**
+ * Draws the arguments of one request from a few keys, values and leases, and around each limit.
+ *
+ * @param favorites if not null, the first pick from each list, which later picks mostly repeat
+ */
 public record Arguments(
-        RandomGenerator random, Store store, long present, Sizes sizes, User user, List<ByteString> allKeys) {
+        RandomGenerator random,
+        Store store,
+        long present,
+        Sizes sizes,
+        User user,
+        List<ByteString> allKeys,
+        Map<List<?>, Integer> favorites) {
     public static final List<User> USERS = List.of(
             User.ROOT,
             new User("alice", List.of(), List.of("a/")),
@@ -53,6 +66,16 @@ public record Arguments(
         this(random, store, present, sizes, user, KEYS);
     }
 
+    public Arguments(
+            RandomGenerator random, Store store, long present, Sizes sizes, User user, List<ByteString> allKeys) {
+        this(random, store, present, sizes, user, allKeys, null);
+    }
+
+    /** Returns a copy that tends to draw the same key, the same kind of step and the same value again. */
+    public Arguments repetitive() {
+        return new Arguments(random, store, present, sizes, user, allKeys, new HashMap<>());
+    }
+
     public static ByteString text(String text) {
         return ByteString.copyFromUtf8(text);
     }
@@ -62,7 +85,9 @@ public record Arguments(
     }
 
     public <T> T pick(List<T> all) {
-        return all.get(random.nextInt(all.size()));
+        int index = random.nextInt(all.size());
+        return all.get(
+                favorites == null || oneIn(4) ? index : favorites.computeIfAbsent(new ArrayList<>(all), _ -> index));
     }
 
     /** Returns a limit, or a number next to it. */

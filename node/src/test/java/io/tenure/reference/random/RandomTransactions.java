@@ -65,6 +65,16 @@ public record RandomTransactions(Arguments draw, boolean hasExactTime) {
         return txn.build();
     }
 
+    /** Returns steps of two kinds on one key, so that each kind builds on itself and on every other one. */
+    public TransactionRequest onOneKey() {
+        ByteString key = draw.presentKey();
+        List<StepKind> kinds = List.of(draw.pick(KINDS), draw.pick(KINDS));
+        TransactionRequest.Builder txn = TransactionRequest.newBuilder();
+        IntStream.range(0, 4)
+                .forEach(_ -> txn.addSteps(step(draw.pick(kinds)).toBuilder().setKey(key)));
+        return txn.build();
+    }
+
     private static ByteString endOf(KeySpan span) {
         return span.hasEnd() ? span.getEnd() : Differences.FIRST_HIDDEN_KEY;
     }

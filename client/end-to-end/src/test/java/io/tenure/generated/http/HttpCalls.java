@@ -23,15 +23,15 @@ import java.util.function.Function;
 public final class HttpCalls {
     public static final List<Call> ALL = List.of(
             call("KEY GET", 3, RandomHttpRequests::get),
-            call("KEY PUT", 5, RandomHttpRequests::put),
-            call("KEY DELETE", 2, RandomHttpRequests::delete),
+            write("KEY PUT", 5, RandomHttpRequests::put),
+            write("KEY DELETE", 2, RandomHttpRequests::delete),
             call("TTL GET", 2, RandomHttpRequests::readTtl),
-            call("TTL PUT", 3, RandomHttpRequests::changeTtl),
-            call("TRANSACTION", 8, RandomHttpRequests::transaction),
-            call("LIST DELETE", 2, RandomHttpRequests::deleteRange),
-            new Call("http SESSIONS", 4, HttpCalls::retry),
+            write("TTL PUT", 3, RandomHttpRequests::changeTtl),
+            write("TRANSACTION", 14, RandomHttpRequests::transaction),
+            write("LIST DELETE", 2, RandomHttpRequests::deleteRange),
+            new Call("http SESSIONS", 1, run -> retry(run, run.draw().pick(RandomHttpRequests.WRITES))),
             new Call("http KEY at", 2, HttpCalls::readPast),
-            new Call("http LIST", 7, Listings::keys),
+            new Call("http LIST", 12, Listings::keys),
             new Call("http HISTORY", 3, Listings::history),
             new Call("http WATCH", 3, EventStream::open));
 
@@ -43,6 +43,18 @@ public final class HttpCalls {
 
     private static Call call(String name, int weight, Function<RandomHttpRequests, HttpMeaning> draw) {
         return new Call("http " + name, weight, run -> send(run, draw.apply(requests(run, false))));
+    }
+
+    /** Half of the writes have a request ID, and are sent twice. */
+    private static Call write(String name, int weight, Function<RandomHttpRequests, HttpMeaning> draw) {
+        Call once = call(name, weight, draw);
+        return new Call(once.name(), weight, run -> {
+            if (run.draw().oneIn(2)) {
+                retry(run, draw);
+            } else {
+                once.body().run(run);
+            }
+        });
     }
 
     private static void send(Run run, HttpMeaning meaning) throws IOException {
@@ -67,11 +79,11 @@ public final class HttpCalls {
     }
 
     /** A retry changes nothing, even after another write, and has no field that contradicts the first response. */
-    private static void retry(Run run) throws Exception {
+    private static void retry(Run run, Function<RandomHttpRequests, HttpMeaning> draw) throws IOException {
         Object session =
                 Response.to(run, Request.of("POST", "/sessions")).json().get("session");
         String id = "requestId=" + session + "." + run.draw().random().nextInt(1, 4);
-        HttpMeaning write = run.draw().pick(RandomHttpRequests.WRITES).apply(requests(run, true));
+        HttpMeaning write = draw.apply(requests(run, true));
         Response first = Response.to(run, write.request().with(id));
         if (!check(run, write, first)
                 || write.transaction().getStepsList().stream().allMatch(step -> step.getKind() == StepKind.GET)) {

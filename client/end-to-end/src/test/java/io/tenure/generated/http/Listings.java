@@ -8,6 +8,8 @@ import io.tenure.client.logic.value.PositionToken;
 import io.tenure.generated.Cluster;
 import io.tenure.generated.Run;
 import io.tenure.generated.sdk.Grounds;
+import io.tenure.generated.sdk.SdkWrites;
+import io.tenure.generated.sdk.Typed;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
@@ -35,7 +37,7 @@ final class Listings {
     record Past(String parameter, long revision) {
         static Past draw(Run run) {
             long revision = Math.max(run.historyStart(), run.draw().revision());
-            return run.draw().oneIn(6) ? new Past("at=now", run.present()) : new Past("at=" + revision, revision);
+            return run.draw().oneIn(3) ? new Past("at=now", run.present()) : new Past("at=" + revision, revision);
         }
 
         boolean isRefused(Run run, Response response, KeySpan span, boolean isInvalid) {
@@ -60,8 +62,8 @@ final class Listings {
         Arguments draw = run.draw();
         RandomHttpRequests requests = HttpCalls.requests(run, false);
         RandomHttpRequests.Selection range = requests.select("GET", "/keys");
-        Past past = draw.oneIn(3) ? Past.draw(run) : null;
-        int limit = draw.oneIn(3) ? LIMIT_DEFAULT : draw.random().nextInt(Cluster.SIZES.pageKeysMax() + 2);
+        Past past = draw.oneIn(2) ? Past.draw(run) : null;
+        int limit = draw.oneIn(2) ? 1 : draw.random().nextInt(Cluster.SIZES.pageKeysMax() + 2);
         int valueBytesMax = draw.oneIn(3) ? draw.random().nextInt(4) : -1;
         ScanRequest.Builder scan =
                 ScanRequest.newBuilder().setReverse(draw.oneIn(3)).setKeysOnly(draw.oneIn(4));
@@ -133,6 +135,13 @@ final class Listings {
                 expected.put("next", String.valueOf(json.get("next")));
             }
             Patterns.require(response.describe(), HttpMeaning.describe(200, null, expected), "The page");
+            if (past != null) {
+                assertThat(json.get("at"))
+                        .as("the state of a later page")
+                        .isEqualTo(first.json().get("at"));
+                SdkWrites.execute(
+                        run, Typed.only(Typed.set(run.draw().key(), run.draw().value())));
+            }
             response = hasNext ? Response.to(run, Request.of("GET", (String) json.get("next"))) : null;
         }
     }

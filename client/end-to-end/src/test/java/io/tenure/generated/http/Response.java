@@ -10,10 +10,12 @@ import io.tenure.reference.ports.HttpMeaning;
 import io.tenure.reference.ports.HttpMeaning.Request;
 import io.tenure.reference.ports.Patterns;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,6 +26,19 @@ record Response(int status, Map<String, String> headers, ByteString body) {
 
     /** Sends a request on a new connection, which the caller closes. */
     static RawHttp open(Run run, int node, Request request) throws IOException {
+        return send(run, connect(run, node), request);
+    }
+
+    private static RawHttp connect(Run run, int node) {
+        try {
+            return new RawHttp(
+                    run.cluster().socket(run.user(), run.cluster().nodes().httpPort(node)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static RawHttp send(Run run, RawHttp http, Request request) throws IOException {
         List<String> headers = new TreeMap<>(request.headers())
                 .entrySet().stream()
                         .map(header -> header.getKey() + ": " + header.getValue())
@@ -34,15 +49,13 @@ record Response(int status, Map<String, String> headers, ByteString body) {
         run.say("curl -X " + request.method() + " $HTTP'" + request.target() + "'"
                 + headers.stream().map(header -> " -H '" + header + "'").collect(Collectors.joining())
                 + (request.body().isEmpty() ? "" : " --data-binary " + body));
-        return new RawHttp(
-                        run.cluster().socket(run.user(), run.cluster().nodes().httpPort(node)))
-                .send("%s %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n%s\r\n%s"
-                        .formatted(
-                                request.method(),
-                                request.target(),
-                                request.body().size(),
-                                headers.stream().map(header -> header + "\r\n").collect(Collectors.joining()),
-                                Patterns.letters(request.body())));
+        return http.send("%s %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n%s\r\n%s"
+                .formatted(
+                        request.method(),
+                        request.target(),
+                        request.body().size(),
+                        headers.stream().map(header -> header + "\r\n").collect(Collectors.joining()),
+                        Patterns.letters(request.body())));
     }
 
     static Response to(Run run, Request request) throws IOException {
@@ -51,15 +64,19 @@ record Response(int status, Map<String, String> headers, ByteString body) {
 
     /** Also checks the response against {@code openapi.json}. */
     static Response to(Run run, int node, Request request) throws IOException {
-        try (RawHttp http = open(run, node, request)) {
-            Response response = readFrom(http);
-            if (response.headers.getOrDefault("content-type", "").startsWith("application/json")
-                    && !response.body.isEmpty()) {
-                JsonNode json = JsonMapper.shared().readTree(response.body.toByteArray());
-                API.checkResponse(request.method(), request.target(), response.status, json);
-            }
-            return response;
+        // The port closes a connection that is idle for 90 seconds, so each minute has its own.
+        String name = "http " + run.user().name() + node + " " + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+        Response response =
+                readFrom(send(run, run.cluster().connection(name, RawHttp.class, () -> connect(run, node)), request));
+        if ("close".equals(response.headers.get("connection"))) {
+            run.cluster().disconnect(name);
         }
+        if (response.headers.getOrDefault("content-type", "").startsWith("application/json")
+                && !response.body.isEmpty()) {
+            JsonNode json = JsonMapper.shared().readTree(response.body.toByteArray());
+            API.checkResponse(request.method(), request.target(), response.status, json);
+        }
+        return response;
     }
 
     /** Reads a whole response, or the head of an event stream. */

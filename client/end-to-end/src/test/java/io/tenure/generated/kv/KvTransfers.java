@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** {@code kv export} and {@code kv import}, with lines and with directories. */
@@ -32,10 +33,18 @@ public final class KvTransfers {
     public static final List<Call> ALL = List.of(
             new Call("kv export", 2, KvTransfers::exportLines),
             new Call("kv export --dir", 1, KvTransfers::exportFiles),
-            new Call("kv import", 2, KvTransfers::importLines),
-            new Call("kv import --dir", 3, KvTransfers::importFiles));
+            new Call("kv import", 3, KvTransfers::importLines),
+            new Call("kv import --dir", 4, KvTransfers::importFiles));
 
     private static final List<String> FOLDERS = List.of("a/", "a/", "a/b/", "b/");
+
+    /** Patterns for {@code --exclude}, each with the regular expression of the names that it covers. */
+    private static final List<List<String>> EXCLUDES = List.of(
+            List.of("b/", "b(/.*)?"),
+            List.of("2", "(b/)?2"),
+            List.of("b/?", "b/."),
+            List.of("**/c", "c"),
+            List.of("x*", "x.*"));
 
     private KvTransfers() {}
 
@@ -122,9 +131,10 @@ public final class KvTransfers {
                 .distinct()
                 .filter(key ->
                         key.startsWith(folder) && key.size() > folder.size() && (key.isValidUtf8() || !isOfConsul))
+                .limit(draw.oneIn(2) ? 1 : 12)
                 .toList()) {
             KeyStep.Builder set = Typed.set(key, draw.value());
-            Long ttl = isOfConsul || !draw.oneIn(3)
+            Long ttl = isOfConsul || draw.oneIn(2)
                     ? null
                     : set.setMillisFromNow(draw.ttlMillis()).getMillisFromNow();
             ByteString name = key.substring(hasPrefix ? folder.size() : 0);
@@ -194,19 +204,28 @@ public final class KvTransfers {
     }
 
     /** Draws the files of a directory, of which many equal their keys. */
-    private static List<KeyStep> drawFiles(Arguments draw, String prefix, Path directory) throws IOException {
+    private static List<KeyStep> drawFiles(Arguments draw, KvCommand command, String prefix, Path directory)
+            throws IOException {
         List<KeyStep> files = new ArrayList<>();
-        for (String name : List.of("1", "2", "b/1", "b/2", "c")) {
+        for (String name : List.of(".hidden", "1", "2", "b/1", "b/2", "c")) {
             ByteString key = text(prefix + name);
-            if (name.equals("1") || (Arguments.KEYS.contains(key) && !draw.oneIn(3))) {
+            if (name.equals("1") || name.equals(".hidden") || (Arguments.KEYS.contains(key) && !draw.oneIn(3))) {
                 files.add(Typed.set(key, draw.oneIn(2) ? draw.version(key).getValue() : draw.value())
                         .build());
                 Files.createDirectories(directory.resolve(name).getParent());
                 Files.write(directory.resolve(name), files.getLast().getValue().toByteArray());
             }
         }
-        Files.writeString(directory.resolve(".hidden"), "left out");
-        return files;
+        return command.drawFlag("--include=.h*", 6) ? files : files.subList(1, files.size());
+    }
+
+    /** Adds some patterns to a command, and returns the test for the keys that they exclude. */
+    private static Predicate<ByteString> drawExcludes(Arguments draw, KvCommand command, String prefix) {
+        List<List<String>> patterns =
+                EXCLUDES.stream().filter(_ -> draw.oneIn(3)).toList();
+        patterns.forEach(pattern -> command.option("--exclude", pattern.getFirst()));
+        return key ->
+                patterns.stream().anyMatch(pattern -> key.toStringUtf8().matches("(?s)" + prefix + pattern.getLast()));
     }
 
     private static void importFiles(Run run) throws IOException {
@@ -214,9 +233,12 @@ public final class KvTransfers {
         String prefix = draw.pick(FOLDERS);
         KeySpan span = Scans.prefix(text(prefix));
         Path directory = Files.createTempDirectory(run.cluster().directory(), "files");
-        List<KeyStep> files = drawFiles(draw, prefix, directory);
         KvCommand command =
                 new KvCommand(run, "import").option("--dir", directory).option("--prefix", prefix);
+        Predicate<ByteString> isExcluded = drawExcludes(draw, command, prefix);
+        List<KeyStep> files = drawFiles(draw, command, prefix, directory).stream()
+                .filter(file -> !isExcluded.test(file.getKey()))
+                .toList();
         boolean prunes = command.drawFlag("--prune", 2);
         boolean allowsParts = run.user().mayWrite(span) && command.drawFlag("--in-parts", 2);
         boolean isDryRun = command.drawFlag("--dry-run", 6);
@@ -233,7 +255,9 @@ public final class KvTransfers {
                         && !draw.version(file.getKey()).getValue().equals(file.getValue()))
                 .toList();
         List<KeyStep> deleted = others.stream()
-                .filter(key -> key.getVersion().getDeadlineMillis() == 0)
+                .filter(key -> key.getVersion().getDeadlineMillis() == 0
+                        && !isExcluded.test(key.getKey())
+                        && !key.getKey().equals(text(prefix + ".hidden")))
                 .map(key -> Typed.step(StepKind.DELETE, key.getKey()).build())
                 .toList();
         List<KeyStep> steps =
@@ -264,7 +288,9 @@ public final class KvTransfers {
                         "unchanged",
                         files.size() - added.size() - changed.size(),
                         "keptWithTtl",
-                        others.size() - deleted.size(),
+                        others.stream()
+                                .filter(key -> key.getVersion().getDeadlineMillis() != 0)
+                                .count(),
                         "atomic",
                         !verdict.isInvalid(),
                         "dryRun",

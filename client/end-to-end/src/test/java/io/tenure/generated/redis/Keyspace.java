@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The commands on all keys of a database. */
 final class Keyspace {
@@ -41,10 +42,17 @@ final class Keyspace {
             String database = Patterns.letters(redis.stored(""));
             String drawn = redis.run.draw().prefix();
             String prefix = !isAll && drawn.startsWith(database) ? drawn.substring(database.length()) : "";
-            List<String> glob = isAll ? GLOBS.getFirst() : redis.run.draw().pick(GLOBS);
             KeySpan span = Scans.prefix(redis.stored(prefix));
-            List<String> keys = Scans.all(redis.run.model(), span, redis.run.present()).stream()
+            List<String> all = Scans.all(redis.run.model(), span, redis.run.present()).stream()
                     .map(state -> Patterns.letters(state.getKey()).substring(database.length()))
+                    .toList();
+            Arguments draw = redis.run.draw();
+            List<String> glob = isAll
+                    ? GLOBS.getFirst()
+                    : all.isEmpty() || draw.oneIn(2)
+                            ? draw.pick(GLOBS)
+                            : globNear(draw, draw.pick(all).substring(prefix.length()));
+            List<String> keys = all.stream()
                     .filter(key -> key.matches("(?s)" + prefix + glob.getLast()))
                     .map(key -> '"' + key + '"')
                     .toList();
@@ -53,6 +61,18 @@ final class Keyspace {
     }
 
     private Keyspace() {}
+
+    /** Like an entry of {@link #GLOBS}, with classes whose bounds are at or next to the characters of a text. */
+    private static List<String> globNear(Arguments draw, String text) {
+        String classes = text.chars()
+                .limit(draw.count(3))
+                .mapToObj(unit -> !Character.toString(unit).matches("[a-z0-9/]")
+                        ? "?"
+                        : draw.pick(List.of("[%2$c]", "[%c-%c]", "[%2$c-%3$c]", "[^%c%3$c]", "[^%c-%c]", "[%3$c-~]"))
+                                .formatted(unit - 1, unit, unit + 1))
+                .collect(Collectors.joining("", "", draw.oneIn(4) ? "" : "*"));
+        return List.of(classes, classes.replace("?", ".").replace("*", ".*"));
+    }
 
     private static void check(Redis redis, List<String> words, Matches matches, Function<List<String>, String> wording)
             throws IOException {

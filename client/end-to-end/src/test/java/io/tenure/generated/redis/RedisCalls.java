@@ -27,11 +27,12 @@ public final class RedisCalls {
                             .map(row -> call(row.name(), row.name().equals("SET") ? 6 : 1, redis -> alone(redis, row))),
                     Stream.of(
                             call("pipeline", 10, redis -> Pipeline.check(redis, several(redis, 6))),
-                            call("EXEC", 8, RedisCalls::transaction),
+                            call("EXEC", 12, RedisCalls::transaction),
                             call("EVAL", 8, Scripts::run),
                             call("EVAL lock", 2, Scripts::runLockScript),
-                            call("SCAN", 3, Keyspace::scan),
-                            call("KEYS", 2, Keyspace::keys),
+                            call("EVAL values", 2, Scripts::returnValues),
+                            call("SCAN", 4, Keyspace::scan),
+                            call("KEYS", 4, Keyspace::keys),
                             call("DBSIZE", 1, Keyspace::size),
                             call("FLUSHDB", 1, Keyspace::flush),
                             new Call("redis SUBSCRIBE", 2, Notifications::subscribe)))
@@ -117,8 +118,8 @@ public final class RedisCalls {
         boolean isDenied = !keys.stream().allMatch(run.user()::mayRead);
         boolean isInvalid = keys.size() > WATCHED_KEYS_MAX
                 || keys.stream().anyMatch(key -> key.size() > Cluster.SIZES.keyBytesMax());
-        String reply =
-                redis.call(Stream.concat(Stream.of("WATCH"), names.stream()).toArray(String[]::new));
+        String[] watch = Stream.concat(Stream.of("WATCH"), names.stream()).toArray(String[]::new);
+        String reply = redis.call(watch);
         Patterns.require(reply, isDenied ? RedisMeaning.DENIED : isInvalid ? RedisMeaning.INVALID : "+OK", "WATCH");
         redis.record(List.of("WATCH"), reply);
         boolean isOwn = run.draw().oneIn(2);
@@ -128,6 +129,11 @@ public final class RedisCalls {
             Pipeline.check(writer, List.of(words));
         }
         redis.commands.named().addAll(List.copyOf(writer.commands.named()));
+        if (run.draw().oneIn(2)) {
+            assertThat(redis.call(watch))
+                    .as("a repeated WATCH, which changes nothing")
+                    .isEqualTo(reply);
+        }
         if (run.draw().oneIn(8)) {
             assertThat(redis.call("UNWATCH")).isEqualTo("+OK");
             run.succeeded("redis UNWATCH");

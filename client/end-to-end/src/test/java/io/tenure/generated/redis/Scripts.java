@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lua scripts that call generated commands, and return all their replies. */
 final class Scripts {
@@ -31,6 +33,21 @@ final class Scripts {
     /** The steps of a script count only for each of its calls. */
     private static final Sizes SIZES = new Sizes(
             Cluster.SIZES.keyBytesMax(), Cluster.SIZES.valueBytesMax(), Cluster.SIZES.changedKeysMax(), 1000, 1000);
+
+    /** Lua's values, each with the reply that Redis makes of it. */
+    private static final List<List<String>> VALUES = List.of(
+            List.of("3.7", ":3"),
+            List.of("-3.7", ":-3"),
+            List.of("2^53", ":9007199254740992"),
+            List.of("true", ":1"),
+            List.of("false", "nil"),
+            List.of("'1.5'", "\"1.5\""),
+            List.of("'\\0\\255'", "\"\0\u00ff\""),
+            List.of("{}", "[]"),
+            List.of("{1,nil,2}", "[:1]"),
+            List.of("{1,x=2}", "[:1]"),
+            List.of("{ok='fine'}", "+fine"),
+            List.of("redis.error_reply('ERR no')", "-ERR no"));
 
     private final Redis redis;
     private final Run run;
@@ -152,6 +169,14 @@ final class Scripts {
 
     private TransactionEvaluation evaluate(List<RedisMeaning> all, long revision) {
         return redis.evaluate(RedisMeaning.ofAll(all), Map.of(), revision, run.nowMillis(), SIZES);
+    }
+
+    static void returnValues(Redis redis) throws IOException {
+        List<List<String>> values =
+                Stream.generate(() -> redis.run.draw().pick(VALUES)).limit(6).toList();
+        String text = values.stream().map(List::getFirst).collect(Collectors.joining(",", "return {", "}"));
+        assertThat(redis.call("EVAL", text, "0"))
+                .isEqualTo(values.stream().map(List::getLast).toList().toString());
     }
 
     /** The port recognizes the usual scripts of locks, and runs them without Lua. */

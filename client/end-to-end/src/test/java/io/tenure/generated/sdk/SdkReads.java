@@ -79,7 +79,7 @@ public final class SdkReads {
                                     run -> scanPast(
                                             run, run.draw().span(), run.draw().revision())),
                             new Call("sdk at one key", 2, SdkReads::readPast),
-                            new Call("sdk history", 4, SdkReads::history)))
+                            new Call("sdk history", 8, SdkReads::history)))
             .flatMap(calls -> calls)
             .toList();
 
@@ -355,7 +355,7 @@ public final class SdkReads {
 
     private static void history(Run run) {
         Arguments draw = run.draw();
-        KeySpan span = draw.span();
+        KeySpan span = draw.oneIn(2) ? Scans.prefix(text(draw.prefix())) : draw.span();
         boolean hasUntil = draw.oneIn(2);
         boolean hasAfter = draw.oneIn(2);
         long until = hasUntil ? draw.revision() : run.present();

@@ -47,7 +47,7 @@ public final class SdkRecipes {
             new Call("sdk Election.campaign", 1, SdkRecipes::elect),
             new Call("sdk Registry.register", 1, SdkRecipes::register),
             new Call("sdk Counter.add", 1, SdkRecipes::count),
-            new Call("sdk CachedView.snapshot", 1, SdkRecipes::cache));
+            new Call("sdk CachedView.snapshot", 3, SdkRecipes::cache));
 
     private SdkRecipes() {}
 
@@ -233,6 +233,10 @@ public final class SdkRecipes {
                     try (view) {
                         assertThat(view.snapshot().values()).isEqualTo(texts(run, prefix));
                         SdkWrites.execute(run, new Typed(run.draw()).drawPlain().clearConditions());
+                        for (String key : new TreeMap<>(texts(run, prefix)).keySet()) {
+                            SdkWrites.execute(
+                                    run, only(Typed.set(text(key), run.draw().value())));
+                        }
                         int due = SdkWatch.changes(run, span, run.present(), run.newest())
                                 .size();
                         Await.until("the listener has all changes", () -> heard.size() >= due);

@@ -18,16 +18,22 @@ import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.reference.EtcdReply;
+import io.tenure.reference.User;
+import io.tenure.reference.random.Arguments;
 import io.tenure.reference.random.RandomTransactions;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Generated transactions through {@code execute}, also with the steps that only the ports of a node build. */
 public final class SdkTransactions {
     public static final List<Call> ALL = List.of(
-            new Call("sdk execute", 30, run -> execute(run, new RandomTransactions(run.draw()).next())),
+            new Call("sdk execute", 25, run -> execute(run, new RandomTransactions(run.draw()).next())),
+            new Call("sdk execute on one key", 20, run -> execute(run, new RandomTransactions(run.draw()).onOneKey())),
+            new Call("sdk execute fill", 15, SdkTransactions::fill),
             new Call("sdk execute expiry", 1, SdkTransactions::expire));
 
     private SdkTransactions() {}
@@ -108,6 +114,23 @@ public final class SdkTransactions {
         assertThat(actual.bytes().map(ByteString::copyFrom).orElse(null))
                 .isEqualTo(expected.hasValue() ? expected.getValue() : null);
         assertThat(actual.revision()).as("the revision").isEqualTo(expected.getRevision());
+    }
+
+    /** Keeps most keys in existence, with as large a transaction as possible, whose changes are of mixed kinds. */
+    private static void fill(Run run) {
+        run.actAs(User.ROOT);
+        Arguments draw = run.draw();
+        List<ByteString> keys = new ArrayList<>(Arguments.KEYS);
+        Collections.shuffle(keys, draw.random());
+        TransactionRequest.Builder txn = TransactionRequest.newBuilder();
+        for (ByteString key : keys.subList(0, draw.sizes().changedKeysMax())) {
+            StepKind kind = draw.version(key).hasValue()
+                    ? draw.pick(List.of(StepKind.SET, StepKind.DELETE, StepKind.EXPIRE))
+                    : StepKind.SET;
+            KeyStep.Builder step = kind == StepKind.SET ? Typed.set(key, draw.value()) : Typed.step(kind, key);
+            txn.addSteps(kind != StepKind.DELETE && draw.oneIn(3) ? step.setMillisFromNow(draw.ttlMillis()) : step);
+        }
+        SdkWrites.execute(run, txn);
     }
 
     private static void expire(Run run) throws ReflectiveOperationException {
