@@ -27,7 +27,10 @@ public final class RedisCalls {
                             .map(row -> call(row.name(), row.name().equals("SET") ? 6 : 1, redis -> alone(redis, row))),
                     Stream.of(
                             call("pipeline", 10, redis -> Pipeline.check(redis, several(redis, 6))),
-                            call("EXEC", 12, RedisCalls::transaction),
+                            call("EXEC", 10, RedisCalls::transaction),
+                            // These names let a seed aim at the rarer commands of a transaction.
+                            call("UNWATCH", 1, RedisCalls::transaction),
+                            call("DISCARD", 1, RedisCalls::transaction),
                             call("EVAL", 8, Scripts::run),
                             call("EVAL lock", 2, Scripts::runLockScript),
                             call("EVAL values", 2, Scripts::returnValues),
