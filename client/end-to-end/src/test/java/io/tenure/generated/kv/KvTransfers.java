@@ -254,12 +254,7 @@ public final class KvTransfers {
                 .filter(file -> !added.contains(file)
                         && !draw.version(file.getKey()).getValue().equals(file.getValue()))
                 .toList();
-        List<KeyStep> deleted = others.stream()
-                .filter(key -> key.getVersion().getDeadlineMillis() == 0
-                        && !isExcluded.test(key.getKey())
-                        && !key.getKey().equals(text(prefix + ".hidden")))
-                .map(key -> Typed.step(StepKind.DELETE, key.getKey()).build())
-                .toList();
+        List<KeyStep> deleted = pruned(others, isExcluded.or(text(prefix + ".hidden")::equals));
         List<KeyStep> steps =
                 Stream.of(added, changed, deleted).flatMap(List::stream).toList();
         TransactionRequest whole =
@@ -297,12 +292,23 @@ public final class KvTransfers {
                         isDryRun)),
                 mayNeedParts ? "atomic" : "");
         if (!isDryRun && !steps.isEmpty()) {
-            if (command.lines().getFirst().get("atomic").asBoolean()) {
-                run.expect(whole);
-            } else {
-                command.expectInParts(steps);
-            }
-            Revert.maybeUndo(run, command, span);
+            expectImport(run, command, whole, span);
         }
+    }
+
+    private static List<KeyStep> pruned(List<KeyState> withoutFile, Predicate<ByteString> isSpared) {
+        return withoutFile.stream()
+                .filter(key -> key.getVersion().getDeadlineMillis() == 0 && !isSpared.test(key.getKey()))
+                .map(key -> Typed.step(StepKind.DELETE, key.getKey()).build())
+                .toList();
+    }
+
+    private static void expectImport(Run run, KvCommand command, TransactionRequest whole, KeySpan span) {
+        if (command.lines().getFirst().get("atomic").asBoolean()) {
+            run.expect(whole);
+        } else {
+            command.expectInParts(whole.getStepsList());
+        }
+        Revert.maybeUndo(run, command, span);
     }
 }
