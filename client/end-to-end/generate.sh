@@ -7,7 +7,7 @@
 # --steps N sets the calls of a seed (default 400), --only REGEX chooses calls by name, and --shrink-seconds N limits
 # the search for a shorter failure (default 60). --keep-going 1 reports every seed that fails.
 # --threads N sets how many seeds run at once (default 3).
-# --complete 1 then adds seeds until each call of the product has had a successful result, and fails if one has none.
+# --complete 1 runs up to 20 more seeds, and fails unless each call of the product has had a successful result.
 #
 # Exit code 0: all seeds have passed; 1: one has failed, and its commands are printed; 2: bad arguments.
 # TENURE_GENERATE_JVM: a -javaagent option for the JVM that runs the nodes.
