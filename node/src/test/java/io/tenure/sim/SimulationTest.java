@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -176,15 +175,12 @@ class SimulationTest {
     @Test
     @Tag("full")
     void clocksBeyondTheDriftBoundBreakLeases() {
-        Stream<String> failures = LongStream.range(0, 30)
-                .mapToObj(seed -> Simulation.runBeyondClockBound(seed, 0, new Trace(0, false))
-                        .failure());
-
-        // A client may see the stale read of such a lease before the invariant of the leases is checked.
-        assertThat(failures.filter(failure -> !failure.isEmpty() && !failure.startsWith("VIOLATED ReadsAreFresh"))
-                        .findFirst()
-                        .orElse("no violation"))
-                .startsWith("VIOLATED LeaseDisjointFromCommit");
+        String failure = "";
+        for (long seed = 0; seed < 30 && failure.isEmpty(); seed++) {
+            failure =
+                    Simulation.runBeyondClockBound(seed, 0, new Trace(0, false)).failure();
+        }
+        assertThat(failure).startsWith("VIOLATED LeaseDisjointFromCommit");
     }
 
     @Test
