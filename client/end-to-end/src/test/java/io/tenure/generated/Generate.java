@@ -58,6 +58,12 @@ public final class Generate {
                 System.exit(2);
             }
         }
+        for (String count : List.of("--seeds", "--steps", "--threads")) {
+            if (!options.get(count).matches("[1-9]\\d{0,8}")) {
+                System.err.println(count + " must be a number of at least 1.");
+                System.exit(2);
+            }
+        }
         System.exit(run(options));
     }
 
