@@ -133,6 +133,7 @@ final class Scripts {
         List<RedisMeaning> done = new ArrayList<>();
         TransactionEvaluation all = evaluate(done, revision);
         boolean mayBeTooLarge = false;
+        int moreKeys = 0;
         for (List<String> words : calls) {
             RedisMeaning call = redis.meaningOf(words);
             TransactionEvaluation alone = redis.evaluate(call, all.after(), revision, run.nowMillis(), Cluster.SIZES);
@@ -146,8 +147,9 @@ final class Scripts {
             }
             done.add(call);
             all = evaluate(done, revision);
-            // MSETNX has a key of its own for the time of the call.
-            int count = all.after().size() + (words.getFirst().equalsIgnoreCase("MSETNX") ? 1 : 0);
+            // Each MSETNX counts one more key towards the limit of the whole script.
+            moreKeys += words.getFirst().equalsIgnoreCase("MSETNX") ? 1 : 0;
+            int count = all.after().size() + moreKeys;
             mayBeTooLarge |= count > READ_KEYS_MAX || !SIZES.fit(all.after(), 0);
         }
         if (!run.access().allows(all.effect()) && reply.startsWith("-NOPERM")) {
