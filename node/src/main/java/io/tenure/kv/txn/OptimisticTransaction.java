@@ -2,6 +2,7 @@ package io.tenure.kv.txn;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.model.request.TemporaryKeys;
 import io.tenure.model.request.TxnResult;
 import io.tenure.model.request.VersionedValue;
 import io.tenure.protocol.Limits;
@@ -130,12 +131,17 @@ public final class OptimisticTransaction extends KeySource {
     }
 
     /**
-     * Returns the keys that the request depends on: none if it has only SETs without options, which cannot conflict.
+     * Returns the keys that the request depends on: none if it has only SETs without options, which cannot conflict. A
+     * temporary key is known to be absent.
      */
     private static List<ByteString> keysRead(TransactionRequest request) {
         boolean onlyOverwrites = request.getConditionsCount() == 0
                 && request.getStepsList().stream().allMatch(OptimisticTransaction::onlyOverwrites);
-        return onlyOverwrites ? List.of() : Transactions.keys(request);
+        return onlyOverwrites
+                ? List.of()
+                : Transactions.keys(request).stream()
+                        .filter(key -> !TemporaryKeys.contains(key))
+                        .toList();
     }
 
     private static boolean onlyOverwrites(KeyStep step) {

@@ -181,6 +181,15 @@ final class LuaScriptsTest {
     }
 
     @Test
+    void aScriptWithMsetnxMayReadAsManyKeysAsAnyOther() throws IOException {
+        String keys = IntStream.range(0, 500).mapToObj(number -> "k" + number).collect(Collectors.joining(" "));
+        assertReplies(client, """
+                EVAL "redis.call('msetnx', KEYS[1], 'v') return redis.call('exists', unpack(KEYS))" 500 %s | :1
+                GET k0 | "v"
+                """.formatted(keys));
+    }
+
+    @Test
     void onlyAScriptThatCommitsPublishes() throws IOException {
         try (RespClient subscriber = new RespClient(cluster.redisPort(cluster.follower()))) {
             subscriber.call("SUBSCRIBE", "news");

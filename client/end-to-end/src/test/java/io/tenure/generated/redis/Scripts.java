@@ -133,7 +133,6 @@ final class Scripts {
         List<RedisMeaning> done = new ArrayList<>();
         TransactionEvaluation all = evaluate(done, revision);
         boolean mayBeTooLarge = false;
-        int moreKeys = 0;
         for (List<String> words : calls) {
             RedisMeaning call = redis.meaningOf(words);
             TransactionEvaluation alone = redis.evaluate(call, all.after(), revision, run.nowMillis(), Cluster.SIZES);
@@ -147,10 +146,7 @@ final class Scripts {
             }
             done.add(call);
             all = evaluate(done, revision);
-            // Each MSETNX counts one more key towards the limit of the whole script.
-            moreKeys += words.getFirst().equalsIgnoreCase("MSETNX") ? 1 : 0;
-            int count = all.after().size() + moreKeys;
-            mayBeTooLarge |= count > READ_KEYS_MAX || !SIZES.fit(all.after(), 0);
+            mayBeTooLarge |= all.after().size() > READ_KEYS_MAX || !SIZES.fit(all.after(), 0);
         }
         if (!run.access().allows(all.effect()) && reply.startsWith("-NOPERM")) {
             return;

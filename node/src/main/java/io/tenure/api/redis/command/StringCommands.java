@@ -6,14 +6,13 @@ import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.model.request.TemporaryKeys;
 import io.tenure.protocol.Decimals;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -25,13 +24,6 @@ final class StringCommands {
 
     /** A size that exceeds any number that {@link Decimals} accepts. */
     private static final int DECIMAL_BYTES_MAX = 1024;
-
-    /**
-     * A key that no client uses. One transaction sets and deletes it to pass a result between steps; it is never
-     * logged. Its length is fixed, so that the simulator's runs can be repeated.
-     */
-    private static final ByteString FLAG =
-            ByteString.copyFromUtf8(HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
 
     private StringCommands() {}
 
@@ -219,11 +211,11 @@ final class StringCommands {
      */
     private static ByteString flagFor(Session session, Request request) {
         if (session.login().may(Rights.TO_WRITE_ALL)) {
-            return FLAG;
+            return TemporaryKeys.SUFFIX;
         }
         ByteString key = request.bytes(1);
-        return key.substring(0, Math.min(key.size(), Limits.KEY_BYTES_MAX - FLAG.size()))
-                .concat(FLAG);
+        return key.substring(0, Math.min(key.size(), Limits.KEY_BYTES_MAX - TemporaryKeys.SUFFIX.size()))
+                .concat(TemporaryKeys.SUFFIX);
     }
 
     private static Plan getAndExpire(Request request) {
