@@ -2,7 +2,7 @@
 # Compares Tenure with another build, etcd or Aeron Cluster. It builds or fetches the systems, and starts
 # `bench.jar compare`.
 #
-#   bench/compare.sh [--etcd-api | --wide] [--systems A,B,...] [--rows A,B,...] [OPTION...]
+#   bench/compare.sh [--etcd-api | --wide | --recovery] [--systems A,B,...] [--rows A,B,...] [OPTION...]
 #                    [--list] [--slower-max PERCENT] [--jfr]
 #
 # Once bench.jar is built, --help explains the rows, the method and all options. The jar of a commit stays in
@@ -44,7 +44,7 @@ while [ $# -gt 0 ]; do
     *) options+=("$1") ;;
   esac
   case "$1" in
-    --etcd-api | --wide) peer=etcd ;;
+    --etcd-api | --wide | --recovery) peer=etcd ;;
     --list) only_prints=yes ;;
     --help | -h)
       only_prints=yes

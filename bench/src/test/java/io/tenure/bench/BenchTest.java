@@ -153,7 +153,7 @@ final class BenchTest {
                 "--systems tenure,absent | there is no build absent",
                 "--systems tenure,tenure | --systems must name each system once",
                 "--systems tenure --slower-max 5 | --slower-max needs two systems",
-                "--wide --systems aeron | aeron cannot be combined with --etcd-api or --wide",
+                "--wide --systems aeron | aeron cannot be combined with --etcd-api, --wide or --recovery",
                 "--turns 0 | --turns and --seconds must be greater than 0",
                 "--settle -1 | --settle and --warmup must not be negative",
                 "--rows put | there is no row put",

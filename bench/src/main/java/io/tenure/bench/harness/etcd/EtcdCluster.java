@@ -15,6 +15,7 @@ import io.tenure.bench.harness.process.AllPorts;
 import io.tenure.bench.harness.process.Await;
 import io.tenure.bench.harness.process.ClusterCertificates;
 import io.tenure.bench.harness.process.ClusterPlan;
+import io.tenure.bench.harness.process.Directories;
 import io.tenure.bench.harness.process.NodeEnvironment;
 import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.bench.harness.process.ProcessCluster;
@@ -70,7 +71,12 @@ public final class EtcdCluster implements AutoCloseable {
     /** Null without TLS. */
     private final ClusterCertificates certificates;
 
-    private Runnable killNodes = () -> {};
+    /** Null for etcd. */
+    private ProcessCluster tenure;
+
+    /** Null for Tenure. */
+    private ProcessGroup etcd;
+
     private CallOptions options = CallOptions.NONE;
     private long startNanos;
     private String addresses;
@@ -97,8 +103,8 @@ public final class EtcdCluster implements AutoCloseable {
         this.store = store;
         this.plan = plan;
         Files.createDirectories(plan.folder());
-        ports = FreePorts.find(2 * plan.nodes());
-        otherPorts = new AllPorts(plan.nodes());
+        ports = FreePorts.find(2 * (plan.nodes() + 1)); // One more member may be added.
+        otherPorts = new AllPorts(plan.nodes() + 1);
         certificates = security == Security.NONE ? null : new ClusterCertificates(plan);
         Dialer dialer = ClusterCertificates.grpcDialer(
                 certificates == null ? Credentials.NONE : Credentials.trusting(certificates.firstCa()));
@@ -119,7 +125,7 @@ public final class EtcdCluster implements AutoCloseable {
                 return lines;
             }
         });
-        killNodes = cluster::close;
+        tenure = cluster;
         addresses = cluster.addresses();
         ids().forEach(id -> nodes.add(cluster.process(id)));
         if (certificates != null) {
@@ -138,20 +144,10 @@ public final class EtcdCluster implements AutoCloseable {
     }
 
     private void startEtcd(Security security) throws IOException, InterruptedException {
-        ProcessGroup group = new ProcessGroup();
-        killNodes = group::close;
-        List<String> peers = ids().stream().map(id -> url(plan.nodes() + id)).toList();
+        etcd = new ProcessGroup();
         startNanos = System.nanoTime();
         for (int id : ids()) {
-            List<String> command = Programs.etcd(id, plan.folder(), url(id), peers.get(id), peers);
-            command.add("--quota-backend-bytes=" + (8L << 30));
-            if (certificates != null) {
-                TlsFiles files = certificates.firstNodeFiles();
-                command.addAll(
-                        List.of("--cert-file=" + files.certificate(), "--key-file=" + files.key(), "--peer-auto-tls"));
-            }
-            group.start(command, plan.folder().resolve("etcd_" + id + ".out"));
-            nodes.add(group.get(id));
+            nodes.add(startEtcdMember(id, plan.nodes(), "new"));
         }
         if (security == Security.TLS_AND_USER) {
             awaitCaughtUp();
@@ -165,6 +161,52 @@ public final class EtcdCluster implements AutoCloseable {
             etcdctl("auth", "enable");
             logIn(password);
         }
+    }
+
+    private NodeProcess startEtcdMember(int id, int members, String clusterState) throws IOException {
+        List<String> peers = IntStream.range(0, members).mapToObj(this::peerUrl).toList();
+        List<String> command = Programs.etcd(id, plan.folder(), url(id), peers.get(id), peers);
+        command.addAll(List.of("--quota-backend-bytes=" + (8L << 30), "--initial-cluster-state=" + clusterState));
+        if (certificates != null) {
+            TlsFiles files = certificates.firstNodeFiles();
+            command.addAll(
+                    List.of("--cert-file=" + files.certificate(), "--key-file=" + files.key(), "--peer-auto-tls"));
+        }
+        etcd.start(command, plan.folder().resolve("etcd_" + id + ".out"));
+        return etcd.get(id);
+    }
+
+    /**
+     * Starts one more member of a cluster without TLS. It joins as a learner. {@link #ids} leaves it out, but
+     * {@link #connect} accepts the next ID.
+     */
+    public NodeProcess addMember() throws IOException, InterruptedException {
+        int id = plan.nodes();
+        if (store == Store.ETCD) {
+            etcdctl("member", "add", "n" + id, "--learner", "--peer-urls=" + peerUrl(id));
+            return startEtcdMember(id, id + 1, "existing");
+        }
+        tenure.start(tenure.addNode());
+        return tenure.process(id);
+    }
+
+    /** Kills the only node and deletes its data. Returns the command that restores it, as a new cluster. */
+    public List<String> wipeForRestore(Path backup) throws IOException, InterruptedException {
+        node(0).kill();
+        if (store == Store.TENURE) {
+            return tenure.wipeForRestore(0, backup);
+        }
+        Path data = plan.folder().resolve("n0");
+        Directories.remove(data);
+        return List.of(
+                "etcdutl",
+                "snapshot",
+                "restore",
+                backup.toString(),
+                "--name=n0",
+                "--data-dir=" + data,
+                "--initial-cluster=n0=" + peerUrl(0),
+                "--initial-advertise-peer-urls=" + peerUrl(0));
     }
 
     private void logIn(String password) throws InterruptedException {
@@ -197,6 +239,10 @@ public final class EtcdCluster implements AutoCloseable {
 
     private String url(int portIndex) {
         return (certificates == null ? "http" : "https") + "://127.0.0.1:" + ports.get(portIndex);
+    }
+
+    private String peerUrl(int id) {
+        return url(plan.nodes() + 1 + id);
     }
 
     public int etcdPort(int id) {
@@ -307,6 +353,11 @@ public final class EtcdCluster implements AutoCloseable {
     @Override
     public void close() {
         loop().parent().shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
-        killNodes.run();
+        if (tenure != null) {
+            tenure.close();
+        }
+        if (etcd != null) {
+            etcd.close();
+        }
     }
 }

@@ -28,9 +28,12 @@ public final class JvmOptions {
     /**
      * Returns the options of a deployed node from deploy/jvm.options, so that figures show what its clients would see.
      *
-     * @param nodes how many nodes run on this machine and share its memory
+     * @param nodes how many nodes run on this machine and share its memory, or 0 if the launcher is not told
      */
     public static List<String> deployed(int nodes) {
+        if (nodes == 0) {
+            return sections("node", "server");
+        }
         if (nodes == 1) {
             return sections("node", "dedicated", "server");
         }
@@ -46,7 +49,8 @@ public final class JvmOptions {
     public static String describe(List<String> options, int nodes) {
         return String.join(" ", options)
                 + (options.equals(deployed(nodes))
-                        ? ", which is exactly what bin/tenure sets with TENURE_NODES_PER_HOST=" + nodes
+                        ? ", which is exactly what bin/tenure sets"
+                                + (nodes == 0 ? "" : " with TENURE_NODES_PER_HOST=" + nodes)
                         : ", which is not what bin/tenure sets");
     }
 

@@ -359,6 +359,14 @@ public final class ProcessCluster implements AutoCloseable {
                 .run("rejoin", "--conf", settingsFile(id).toString());
     }
 
+    /** Deletes the data of a stopped only member, gives it a new cluster ID, and returns its {@code tenure restore}. */
+    public List<String> wipeForRestore(int id, Path backup) throws IOException {
+        Directories.remove(dataFolder(id));
+        Path file = settingsFile(id);
+        Files.writeString(file, Files.readString(file).replace("clusterId: ", "clusterId: restored-"));
+        return environment.planOf(id, plan).command("restore", "--conf", file.toString(), backup.toString());
+    }
+
     public boolean isRunning(int id) {
         return process(id).isRunning();
     }

@@ -44,6 +44,7 @@ public final class CompareCommand implements Callable<Integer> {
               bench/compare.sh                      the SDK beside Aeron Cluster
               bench/compare.sh --etcd-api --rows put,range
               bench/wide.sh --only 'Lua|lock'       the same as bench/compare.sh --wide
+              bench/compare.sh --recovery --rows 60MB,5M-keys
               bench/compare.sh --systems tenure,HEAD~1 --slower-max 5
               bench/compare.sh --systems tenure,. --setting 'quorumReads: true'
 
@@ -51,8 +52,9 @@ public final class CompareCommand implements Callable<Integer> {
               By default, each system gets its own client, and value lengths vary from 50
               to 150 %% of their size. With --etcd-api, one gRPC client drives all systems.
               With --wide, each feature runs through each of Tenure's interfaces, beside
-              the nearest work through etcd's gRPC. Aeron Cluster has only the default
-              rows. --list prints the rows. A whole table takes 5 to 30 minutes.
+              the nearest work through etcd's gRPC. With --recovery, each row is a size of
+              data on one node, and 2GB needs 20 GB of memory and of disk. Aeron Cluster has
+              only the default rows. --list prints the rows. A table takes 5 to 30 minutes.
 
             Method:
               Each system has three nodes on this machine, syncs every write, and otherwise
@@ -95,7 +97,7 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "tenure (this checkout), etcd, aeron, the directory of a built checkout, or a commit; the first is compared with the others (tenure,aeron; with --etcd-api or --wide: tenure,etcd)")
+                    "tenure (this checkout), etcd, aeron, the directory of a built checkout, or a commit; the first is compared with the others (tenure,aeron; with --etcd-api, --wide or --recovery: tenure,etcd)")
     private List<String> names;
 
     @Option(names = "--etcd-api", description = "measure the rows of etcd's API")
@@ -103,6 +105,9 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Option(names = "--wide", description = "measure every feature, and rank the CPU times")
     private boolean isWide;
+
+    @Option(names = "--recovery", description = "time loading, backups, a restart, a new member and a restore")
+    private boolean isRecovery;
 
     @Option(names = "--rows", paramLabel = "ROW", split = ",", description = "the rows with these names (all)")
     private List<String> rowNames;
@@ -116,7 +121,8 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--turns",
             paramLabel = "N",
-            description = "turns of each system in each row; slow rows have fewer (15; --etcd-api: 7; --wide: 3)")
+            description =
+                    "turns of each system in each row; slow rows have fewer (15; --etcd-api: 7; --wide: 3; --recovery: 1)")
     private Integer turns;
 
     @Option(names = "--seconds", paramLabel = "S", description = "the length of a turn (1; --etcd-api: 2; --wide: 0.4)")
@@ -161,7 +167,7 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Suite suite = isWide ? Suite.WIDE : isEtcdApi ? Suite.ETCD_API : Suite.SDK;
+        Suite suite = isWide ? Suite.WIDE : isEtcdApi ? Suite.ETCD_API : isRecovery ? Suite.RECOVERY : Suite.SDK;
         List<Row> rows = rows(suite);
         PrintWriter printer = spec.commandLine().getOut();
         if (lists) {
@@ -204,11 +210,13 @@ public final class CompareCommand implements Callable<Integer> {
 
     private List<Row> rows(Suite suite) {
         require(!(isWide && isEtcdApi), "--wide cannot be combined with --etcd-api");
+        require(!isRecovery || suite == Suite.RECOVERY, "--recovery cannot be combined with --etcd-api or --wide");
         List<Row> all = suite.rows();
         for (String name : Objects.requireNonNullElse(rowNames, List.<String>of())) {
             require(
                     all.stream().anyMatch(row -> row.name().equals(name)),
-                    "there is no row " + name + "; --list prints them, and --etcd-api and --wide have other rows");
+                    "there is no row " + name
+                            + "; --list prints them, and --etcd-api, --wide and --recovery have other rows");
         }
         List<Row> rows = all.stream()
                 .filter(row -> (rowNames == null || rowNames.contains(row.name()))
@@ -246,7 +254,7 @@ public final class CompareCommand implements Callable<Integer> {
                             Programs.etcdVersion().isPresent(),
                             "there is no etcd on the PATH; bench/compare.sh fetches it");
                 case AERON -> {
-                    require(suite == Suite.SDK, "aeron cannot be combined with --etcd-api or --wide");
+                    require(suite == Suite.SDK, "aeron cannot be combined with --etcd-api, --wide or --recovery");
                     require(
                             Files.isRegularFile(AeronServers.JAR),
                             AeronServers.JAR + " is missing; bench/compare.sh builds it");
@@ -275,20 +283,21 @@ public final class CompareCommand implements Callable<Integer> {
 
     private Contender contender(String name, Suite suite, List<String> options, Path directory)
             throws IOException, InterruptedException {
-        ClusterPlan plan =
-                new ClusterPlan(NODES, nodeJar(name), directory, name.equals(TENURE) ? settings : List.of(), options);
+        ClusterPlan plan = new ClusterPlan(
+                isRecovery ? 1 : NODES, nodeJar(name), directory, name.equals(TENURE) ? settings : List.of(), options);
         return switch (name) {
             case ETCD -> Contender.etcd(plan.withNodeJar(nodeJar(TENURE)));
             case AERON -> Contender.aeron(directory);
             default ->
                 Contender.tenure(
                         name.equals(TENURE) ? "Tenure" : name,
-                        (suite == Suite.WIDE ? plan.withClassArchive() : plan).below("cluster"));
+                        (suite.hasClassArchive() ? plan.withClassArchive() : plan).below("cluster"));
         };
     }
 
-    private static int tenureNodes(List<String> chosen) {
-        return NODES
+    /** Returns how many nodes divide the memory. Those of {@code --recovery} keep the launcher's default heap. */
+    private int tenureNodes(List<String> chosen) {
+        return (isRecovery ? 0 : NODES)
                 * (int) Math.max(
                         1,
                         chosen.stream()
@@ -309,12 +318,12 @@ public final class CompareCommand implements Callable<Integer> {
         lines.add("`bench.jar "
                 + String.join(" ", spec.commandLine().getParseResult().originalArgs()) + "` ran on "
                 + LocalDate.now(ZoneOffset.UTC) + ". Its `--help` explains the method.");
-        lines.add("Turns of each load: " + plan.turns() + ", of " + plan.seconds()
-                + " s on each system. A figure without a range was measured once.");
+        lines.add("Turns of each load: " + plan.turns() + (isRecovery ? "" : ", of " + plan.seconds() + " s")
+                + " on each system. A figure without a range was measured once.");
         lines.add(suite.method);
         lines.add("Tenure " + TenureVersion.current() + " has default settings"
                 + (settings.isEmpty() ? "" : " except for " + String.join(", ", settings)) + ". It starts "
-                + (suite == Suite.WIDE ? "with" : "without") + " a class data archive, and with "
+                + (suite.hasClassArchive() ? "with" : "without") + " a class data archive, and with "
                 + JvmOptions.describe(nodeOptions(chosen), tenureNodes(chosen)) + ".");
         if (chosen.contains(ETCD)) {
             lines.add("etcd " + Programs.etcdVersion().orElseThrow()

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** The table of rows, in three parts. To add a row, extend its part. */
+/** The table of rows, in four parts. To add a row, extend its part. */
 enum Suite {
     SDK(
             "Each system through its own protocol",
@@ -26,7 +26,15 @@ enum Suite {
             3,
             0.4,
             "The parentheses name Tenure's interface, which is compared with etcd's JSON or the nearest work through its gRPC."
-                    + " Those rows leave out the JIT compilers, and the rows of new nodes include them.");
+                    + " Those rows leave out the JIT compilers, and the rows of new nodes include them."),
+    RECOVERY(
+            "Recovery",
+            Recovery::rows,
+            1,
+            1,
+            "One new node is loaded with binary values of 2 to 8 KiB, or with values of 100 letters, with 4 Txns in flight. A writer makes ten"
+                    + " small Puts a second throughout. A start lasts until the node serves a linearizable read. CPU times are those of the"
+                    + " node, or of the restore command, and include the JIT compilers. The files are in the page cache.");
 
     final String title;
     final int turnsDefault;
@@ -49,6 +57,11 @@ enum Suite {
     /** Returns the rows in the order in which they are measured. */
     List<Row> rows() {
         return rows.get();
+    }
+
+    /** Whether Tenure starts with a class data archive, which matters only where the time of a start counts. */
+    boolean hasClassArchive() {
+        return this == WIDE || this == RECOVERY;
     }
 
     String fileName() {
