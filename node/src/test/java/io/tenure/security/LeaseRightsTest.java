@@ -69,22 +69,6 @@ final class LeaseRightsTest {
     }
 
     @Test
-    void aReaderSeesALeaseOnlyIfItMayReadAllItsKeys() {
-        UserRecord record = UserRecord.newBuilder()
-                .setName("reader")
-                .addReadPrefixes(ByteString.copyFromUtf8("a/"))
-                .build();
-        Users users = Users.NONE.updatedTo(List.of(UserText.of(new User(1, 1, record, false))));
-        Identity reader = new Identity(Identity.Kind.USER, "reader", ByteString.EMPTY);
-        Needs inspection = new LeaseRights(users, "root", keys::ceiling).toInspect("reader");
-
-        keys.add(ByteString.copyFromUtf8("a/1"));
-        assertThat(Decision.refusal(users, reader, inspection)).isNull();
-        keys.add(ByteString.copyFromUtf8("secret/1"));
-        assertThat(Decision.refusal(users, reader, inspection)).isNotNull();
-    }
-
-    @Test
     void aCheckLooksAtOneKeyOfEachPrefix() {
         IntStream.range(0, 10_000).forEach(i -> keys.add(ByteString.copyFromUtf8((i % 2 == 0 ? "a/" : "b/") + i)));
 

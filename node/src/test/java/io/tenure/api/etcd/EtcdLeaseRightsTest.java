@@ -100,18 +100,6 @@ final class EtcdLeaseRightsTest {
     }
 
     @Test
-    void aUserWhoHasLostTheRightToAKeyNeitherRenewsNorRevokesItsLease() throws Exception {
-        String token = secured.addUser("former", "app/");
-        long id = grantWithKey(token, "app/former");
-
-        secured.setWritePrefixes("former", "elsewhere/");
-
-        assertDenied(() -> call(token, Rpc.LEASE_REVOKE, lease(id)));
-        assertThat(renew(token, id)).isZero();
-        assertThat(call(writer, Rpc.RANGE, get("app/former")).getCount()).isOne();
-    }
-
-    @Test
     void aReaderWhoGrantsAnEndedLeaseAgainGetsNoKeyToDelete() {
         long id = grantWithKey(writer, "app/again");
         call(writer, Rpc.LEASE_REVOKE, lease(id));

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
-import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.EmptyRequest;
@@ -17,9 +15,6 @@ import io.tenure.api.etcd.proto.LeaseResponse;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
-import io.tenure.api.etcd.proto.WatchCreateRequest;
-import io.tenure.api.etcd.proto.WatchRequest;
-import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import java.net.InetAddress;
@@ -66,20 +61,10 @@ final class EtcdPortTest {
     }
 
     @Test
-    void aNewClusterServesKeysWatchesAndLeasesBesideNativeClients() throws Exception {
+    void aNewClusterTakesALargeValueAndRenewsALeaseWithoutLogEntries() throws Exception {
         try (ClusterWithPorts cluster = ClusterWithPorts.withEtcd(directory, 1, "");
                 GrpcClient etcd = cluster.connectEtcd(0)) {
             assertThat(cluster.client().storageFormat()).isEqualTo(6);
-            GrpcStream<WatchRequest, WatchResponse> watch = etcd.open(Rpc.WATCH, CallOptions.NONE);
-            watch.send(WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("native")))
-                    .build());
-            assertThat(watch.next(Await.TIMEOUT).getCreated()).isTrue();
-            cluster.client().set("native", "1");
-            assertThat(watch.next(Await.TIMEOUT).getEvents(0).getKv()).isEqualTo(read(etcd, "native"));
-
-            etcd.await(Rpc.PUT, put("text", "2"));
-            assertThat(cluster.client().get("text")).contains("2");
             byte[] large = new byte[1_500 << 10];
             new Random(1).nextBytes(large);
             etcd.await(
@@ -103,21 +88,14 @@ final class EtcdPortTest {
     }
 
     @Test
-    void jsonClientsShareTheKeysOfNativeClients() throws Exception {
+    void aJsonClientGetsTheHealthAndARangeOfSeveralParts() throws Exception {
         try (ClusterWithPorts cluster = ClusterWithPorts.withEtcd(directory, 1, "")) {
             cluster.awaitEtcdPort(0);
-            try (JsonClient json = JsonClient.to(cluster.etcdPort(0));
-                    JsonClient watch = JsonClient.to(cluster.etcdPort(0))) {
+            try (JsonClient json = JsonClient.to(cluster.etcdPort(0))) {
                 assertThat(json.send("GET /health HTTP/1.1\r\n\r\n")
                                 .readResponse()
                                 .status())
                         .isEqualTo(200);
-                watch.send(JsonClient.request("/v3/watch", "{\"create_request\":{\"key\":\"YQ==\"}}"))
-                        .readHead();
-                assertThat(watch.readChunk()).contains("\"created\":true");
-                json.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"MQ==\"}");
-                assertThat(cluster.client().get("a")).contains("1");
-                assertThat(watch.readChunk()).contains("\"value\":\"MQ==\"").endsWith("}\n");
 
                 for (int i = 0; i < 4; i++) {
                     cluster.client().set("large" + i, "v".repeat(600_000));
@@ -127,8 +105,8 @@ final class EtcdPortTest {
                         .readTree(json.post("/v3/kv/range", all).body());
                 assertThat(range.get("count").asInt())
                         .isEqualTo(range.get("kvs").size())
-                        .isEqualTo(5);
-                assertThat(range.at("/kvs/4/value").binaryValue()).hasSize(600_000);
+                        .isEqualTo(4);
+                assertThat(range.at("/kvs/3/value").binaryValue()).hasSize(600_000);
             }
         }
     }

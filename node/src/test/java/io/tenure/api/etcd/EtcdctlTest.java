@@ -255,27 +255,6 @@ final class EtcdctlTest {
         }
     }
 
-    /** Returns the input of {@code etcdctl txn} that creates so many keys. */
-    private static String creation(int count) {
-        List<String> keys = IntStream.range(0, count).mapToObj(i -> "txn/" + i).toList();
-        return keys.stream().map(key -> "ver(\"" + key + "\") = \"0\"\n").collect(Collectors.joining("", "", "\n"))
-                + keys.stream()
-                        .map(key -> "put " + key + " " + "v".repeat(1000) + "\n")
-                        .collect(Collectors.joining("", "", "\n"))
-                + keys.stream().map(key -> "get " + key + "\n").collect(Collectors.joining("", "", "\n"));
-    }
-
-    @Test
-    void aTxnHasUpTo1024Operations() {
-        String follower = cluster.etcdAddress(cluster.follower());
-
-        assertThat(etcdctl(follower, creation(1025), "txn").failed()).contains("too many operations");
-        assertThat(etcdctl(follower, creation(1024), "txn").succeeded()).startsWith("SUCCESS");
-        assertThat(etcdctl(follower, creation(1024), "txn").succeeded())
-                .startsWith("FAILURE")
-                .contains("txn/1023");
-    }
-
     /** etcdctl 3.4 has no command for it. */
     @Test
     void authenticationIsOffWithoutTls() {

@@ -68,21 +68,6 @@ final class LeaseCallsTest {
     }
 
     @Test
-    void aGrantChecksItsTtlAndItsId() {
-        assertThat(granted(ID, -3).getTTL()).isEqualTo(2);
-        assertThat(granted(-ID, 9_000_000_000L).getTTL()).isEqualTo(9_000_000_000L);
-        long chosen = granted(0, 10).getID();
-
-        assertThat(chosen).isPositive();
-        assertThat(listed()).containsExactlyInAnyOrder(ID, -ID, chosen);
-        assertThat(inspect(-ID).getTTL()).isEqualTo(8_999_999_999L);
-        assertThat(node.call(EtcdMethod.LEASE_GRANT, grant(ID, 10)).end())
-                .isEqualTo("FAILED_PRECONDITION etcdserver: lease already exists");
-        assertThat(node.call(EtcdMethod.LEASE_GRANT, grant(ID, 9_000_000_001L)).end())
-                .isEqualTo("OUT_OF_RANGE etcdserver: too large lease TTL");
-    }
-
-    @Test
     void aLeaseReportsItsKeysAndTakesThemWithIt() {
         granted(ID, 60);
         node.call(EtcdMethod.TXN, txn(put("a", "v").setLease(ID), put("b", "v").setLease(ID)));

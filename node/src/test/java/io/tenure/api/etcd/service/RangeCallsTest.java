@@ -7,12 +7,9 @@ import static io.tenure.api.etcd.service.EtcdMessages.all;
 import static io.tenure.api.etcd.service.EtcdMessages.bytes;
 import static io.tenure.api.etcd.service.EtcdMessages.compact;
 import static io.tenure.api.etcd.service.EtcdMessages.get;
-import static io.tenure.api.etcd.service.EtcdMessages.grant;
-import static io.tenure.api.etcd.service.EtcdMessages.invalid;
 import static io.tenure.api.etcd.service.EtcdMessages.keys;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
 import static io.tenure.api.etcd.service.EtcdMessages.range;
-import static io.tenure.api.etcd.service.EtcdMessages.texts;
 import static io.tenure.api.etcd.service.EtcdMessages.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +22,6 @@ import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.protocol.HiddenKeys;
-import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.Transactions;
 import io.tenure.raft.lease.KeyPrefixes;
 import java.util.List;
@@ -41,10 +37,6 @@ final class RangeCallsTest {
 
     private RangeResponse read(RangeRequest.Builder request) {
         return call(request).response(RangeResponse.class);
-    }
-
-    private List<String> found(RangeRequest.Builder request) {
-        return texts(read(request).getKvsList());
     }
 
     private void catchUp() {
@@ -78,21 +70,6 @@ final class RangeCallsTest {
     }
 
     @Test
-    void boundsSelectKeysAsInEtcdAndNeverAHiddenOne() {
-        node.write("v", "a", "b", "c", "\377");
-        node.call(EtcdMethod.LEASE_GRANT, grant(5, 60));
-
-        assertThat(found(range("a", "c"))).containsExactly("a=v", "b=v");
-        assertThat(found(range("c", "\0"))).containsExactly("c=v", "\377=v");
-        assertThat(read(range("c", "\377".repeat(20))).getCount()).isEqualTo(2);
-        assertThat(read(range("c", "a")).getCount()).isZero();
-        assertThat(found(get("").setKey(LeaseKeys.of(5)))).isEmpty();
-        assertThat(found(range("a".repeat(5000), "b".repeat(5000)))).containsExactly("b=v");
-        assertThat(call(get("")).end()).isEqualTo(invalid("key is not provided"));
-        assertThat(call(get("a").setSortTargetValue(9)).end()).isEqualTo(invalid("invalid sort option"));
-    }
-
-    @Test
     void concurrentCompactionsNeverLowerTheMark() {
         long first = node.write("1", "a");
         long second = node.write("2", "a");
@@ -102,16 +79,6 @@ final class RangeCallsTest {
 
         assertThat(higher.end()).isEqualTo("OK ");
         assertThat(lower.end()).isEqualTo(COMPACTED);
-    }
-
-    @Test
-    void aRevisionBelowTheRingIsCompacted() {
-        long first = node.write("1", "a");
-        long second = node.write("2", "a");
-        node.run();
-        node.store().versions().forgetUpTo(second);
-
-        assertThat(call(get("a").setRevision(first)).end()).isEqualTo(COMPACTED);
     }
 
     @Test

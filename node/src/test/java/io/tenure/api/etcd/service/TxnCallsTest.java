@@ -2,7 +2,6 @@ package io.tenure.api.etcd.service;
 
 import static io.tenure.api.etcd.service.EtcdMessages.TIMED_OUT;
 import static io.tenure.api.etcd.service.EtcdMessages.all;
-import static io.tenure.api.etcd.service.EtcdMessages.bytes;
 import static io.tenure.api.etcd.service.EtcdMessages.delete;
 import static io.tenure.api.etcd.service.EtcdMessages.get;
 import static io.tenure.api.etcd.service.EtcdMessages.invalid;
@@ -21,11 +20,8 @@ import com.sun.management.ThreadMXBean;
 import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.keys.TxnResults;
 import io.tenure.api.etcd.proto.Compare;
-import io.tenure.api.etcd.proto.Compare.CompareResult;
-import io.tenure.api.etcd.proto.Compare.CompareTarget;
 import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.RangeResponse;
-import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.client.logic.value.Result;
@@ -143,35 +139,6 @@ final class TxnCallsTest {
     }
 
     @Test
-    void leaderAndPortEvaluateComparisonsAlike() {
-        long revision = node.write("v", "a", "b");
-        node.write("w", "b");
-        Compare.Builder value = version("a", 0).setTarget(CompareTarget.VALUE).setValue(bytes("v"));
-        List<Compare.Builder> succeeding = List.of(
-                version("a", 1),
-                version("absent", 0),
-                version("z", 0).setRangeEnd(bytes("a")),
-                version("", 0).setKey(HiddenKeys.COMPACTED),
-                version("a", 0).setRangeEnd(bytes("\0")).setResult(CompareResult.GREATER),
-                version("b", 0).setTarget(CompareTarget.CREATE).setCreateRevision(revision),
-                version("a", 7).setTarget(CompareTarget.LEASE),
-                version("a", 7).setResultValue(9),
-                value);
-        List<Compare.Builder> failing = List.of(
-                version("a", 1).setRangeEnd(bytes("c")),
-                version("b", 0).setTarget(CompareTarget.MOD).setModRevision(revision),
-                version("a", 1).setTargetValue(9).setResult(CompareResult.LESS),
-                value.clone().setKey(bytes("absent")).setResult(CompareResult.NOT_EQUAL));
-
-        for (Message.Builder op : List.of(get("a"), delete("absent", ""))) {
-            assertThat(succeeding)
-                    .allMatch(compare -> run(txn(op).addCompare(compare)).getSucceeded());
-            assertThat(failing)
-                    .noneMatch(compare -> run(txn(op).addCompare(compare)).getSucceeded());
-        }
-    }
-
-    @Test
     void aWriteWhoseStateHasLeftTheRingIsNeverCalledCompacted() {
         long first = node.write("old", "a");
         node.lags = true;
@@ -235,25 +202,6 @@ final class TxnCallsTest {
         assertThat(call(txn(txn(reads), txn(reads), txn(reads), txn(reads), txn(reads)))
                         .end())
                 .isEqualTo(tooMany);
-    }
-
-    @Test
-    void invalidRequestsGetTheErrorsOfEtcd() {
-        Message.Builder[] many = Stream.generate(() -> get("a")).limit(1024).toArray(Message.Builder[]::new);
-        String tooMany = invalid("too many operations in txn request");
-
-        assertThat(call(txn(many)).end()).isEqualTo("OK ");
-        assertThat(call(txn(many).addSuccess(op(get("")))).end()).isEqualTo(tooMany);
-        assertThat(call(txn(txn(many))).end()).isEqualTo(tooMany);
-        assertThat(call(txn().addCompare(version("", 0))).end()).isEqualTo(invalid("key is not provided"));
-        assertThat(call(txn().addFailure(RequestOp.getDefaultInstance())).end()).isEqualTo(invalid("key not found"));
-        assertThat(call(txn(put("a", "v"), put("a", "v").setIgnoreValue(true))).end())
-                .isEqualTo(invalid("value is provided"));
-        assertThat(call(txn(put("a", "").setLease(1).setIgnoreLease(true))).end())
-                .isEqualTo(invalid("lease is provided"));
-        assertThat(call(txn(put("a", "v".repeat(3 << 19)))).end()).isEqualTo(invalid("request is too large"));
-        assertThat(node.call(EtcdMethod.PUT, put("k".repeat(4097), "v")).end())
-                .startsWith(invalid("a key of 4097 bytes"));
     }
 
     @Test

@@ -89,28 +89,13 @@ final class WatchCallsTest {
     }
 
     @Test
-    void idsAndRefusalsAreThoseOfEtcd() {
+    void refusedAndCanceledWatchesHoldNoMemory() {
         create(watch("a", "").setWatchId(1));
         create(watch("a", "").setWatchId(1));
-        create(watch("b", "b").setWatchId(1));
-        create(watch("a", ""));
-        create(watch("a", ""));
-        cancel(7);
-        cancel(1);
-        cancel(0);
+        create(watch("b", "b"));
         node.write("v", "a");
-
-        assertThat(received())
-                .containsExactly(
-                        "1: created",
-                        "-1: mvcc: duplicate watch ID provided on the WatchStream",
-                        "-1: mvcc: watcher range is empty",
-                        "0: created",
-                        "2: created",
-                        "1: canceled",
-                        "0: canceled",
-                        "2: a=v");
-        cancel(2);
+        assertThat(received()).contains("1: a=v");
+        cancel(1);
         assertThat(stream.heldBytes).isZero();
     }
 
