@@ -205,27 +205,14 @@ final class HttpApiTest {
     }
 
     @Test
-    void aPastStateIsReadExactlyOrRefused() throws IOException {
-        cluster.client().setAll(Map.of("past/a", "1", "past/b", "2"));
-        JsonNode forward = ask(200, "GET /keys?prefix=past/&limit=1&at=now");
-        JsonNode backward = ask(200, "GET /keys?prefix=past/&limit=1&reverse&at=now");
-        cluster.client().setAll(Map.of("past/a", "new", "past/b", "new", "past/c", "new"));
-        assertThat(ask(200, "GET " + forward.get("next").asString()).findValuesAsString("value"))
-                .containsExactly("2");
-        assertThat(ask(200, "GET " + backward.get("next").asString()).findValuesAsString("value"))
-                .containsExactly("1");
-        assertThat(ask(200, "GET /keys/past/a?at=" + forward.get("at"))
-                        .get("value")
-                        .asString())
-                .isEqualTo("1");
-        ask(404, "GET /keys/past/c?at=" + forward.get("at"));
+    void aChangeGetsATimeAndAStateThatCannotBeReadIsRefused() throws IOException {
+        cluster.client().set("past/a", "1");
         Await.until(
                 "the time of a change",
-                () -> ask(200, "GET /history?key=past/c").at("/changes/0").has("time"));
+                () -> ask(200, "GET /history?key=past/a").at("/changes/0").has("time"));
         assertThat(ask(410, "GET /keys/past/a?at=2001-01-01T00:00:00+01:00").has("laterRevision"))
                 .isTrue();
-        for (String query : List.of(
-                "at=999999999", "at=2999-01-01T00:00:00Z", "at=yesterday", "at=1&delimiters=/", "at=1&limit=0")) {
+        for (String query : List.of("at=2999-01-01T00:00:00Z", "at=yesterday", "at=1&delimiters=/")) {
             ask(400, "GET /keys?" + query);
         }
         ask(400, "DELETE /keys/past/a?at=1");

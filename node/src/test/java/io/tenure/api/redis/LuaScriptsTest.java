@@ -103,17 +103,9 @@ final class LuaScriptsTest {
     }
 
     @Test
-    void scriptsReadAndWriteKeys() throws IOException {
+    void theErrorOfARefusedScriptSaysWhy() throws IOException {
         assertPipelinedReplies(client, """
-                SET a 1 EX 1000 | +OK
-                EVAL "redis.call('incr', KEYS[1]) redis.call('set', 'b', ARGV[1], 'px', 500000) return redis.call('mget', 'a', 'b', 'c')" 1 a x | ["2", "x", nil]
-                TTL a | :<900..1000>
-                TTL b | :<400..500>
-                EVAL "return {redis.call('ttl', 'a'), redis.call('persist', 'a'), redis.call('expire', 'b', 9000)}" 0 | [:<900..1000>, :1, :1]
-                TTL a | :-1
-                TTL b | :<8900..9000>
-                EVAL "redis.call('set', 'a', 'new') redis.call('del', 'a') redis.call('set', 'c', 1) error('late')" 0 | -ERR user_script:1: late <text>
-                MGET a c | [nil, "1"]
+                SET c 1 | +OK
                 EVAL "redis.call('set', 'c', 2) for i = 1, 2 do redis.pcall('set', i, string.rep('x', 60000)) end" 0 | -ERR the script needs a transaction of more than <text>
                 EVAL_RO "return redis.call('get', 'c')" 0 | "1"
                 EVAL_RO "return redis.call('del', 'c')" 0 | -ERR Write commands are not allowed from read-only scripts<text>

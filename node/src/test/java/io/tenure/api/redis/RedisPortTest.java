@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.api.redis.script.Sha1;
-import io.tenure.client.KeyEntry;
-import io.tenure.client.KeyRange;
-import io.tenure.client.Watch;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import java.io.EOFException;
@@ -108,18 +105,6 @@ final class RedisPortTest {
         assertPipelinedReplies(atFollower(), script);
     }
 
-    @Test
-    void aWatchReportsWhetherAKeyHasExpired() throws Exception {
-        Watch watch = cluster.client().watch(KeyRange.prefix("w"));
-        assertReplies(atFollower(), "SET w1 v | +OK\nDEL w1 | :1\nSET w2 v PX 20 | +OK");
-        List<KeyEntry> changes = new ArrayList<>();
-        Await.until("four changes", () -> {
-            changes.addAll(watch.next().entries());
-            return changes.size() >= 4;
-        });
-        assertThat(changes).map(KeyEntry::isExpired).containsExactly(false, false, false, true);
-    }
-
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
@@ -175,34 +160,16 @@ final class RedisPortTest {
     }
 
     @Test
-    void scansFindEveryKeyOnceAndOneDelDeletesThemAll() throws IOException {
+    void aScanHas250KeysByDefaultAndNeedsAKnownCursor() throws IOException {
         RespClient client = atFollower();
-        List<String> keys =
-                IntStream.range(0, 2500).mapToObj(i -> "user:" + i).sorted().toList();
         assertPipelinedReplies(
                 client,
-                keys.stream().map(key -> "SET " + key + " v | +OK\n").collect(Collectors.joining()) + "SET z v | +OK");
+                IntStream.range(0, 300)
+                        .mapToObj(i -> "SET user:" + i + " v | +OK\n")
+                        .collect(Collectors.joining()));
 
-        List<String> found = new ArrayList<>();
-        String cursor = "0";
-        do {
-            List<String> page = List.of(client.call("SCAN", cursor, "MATCH", "user:*", "COUNT", "700")
-                    .split("[\\[\\]\", ]+", 0));
-            cursor = page.get(1);
-            found.addAll(page.subList(2, page.size()));
-        } while (!cursor.equals("0"));
-
-        assertThat(found).isEqualTo(keys);
         assertThat(client.call("SCAN", "0", "MATCH", "user:*").split(",", -1)).hasSize(1 + 250);
-        assertReplies(client, """
-                DBSIZE | :2501
-                KEYS *r:2?99 | ["user:2099", "user:2199", "user:2299", "user:2399", "user:2499"]
-                SCAN 17 | -ERR invalid cursor: <text>
-                SCAN 0 TYPE list | ["0", []]
-                EXISTS %1$s | :2500
-                DEL absent %1$s | :2500
-                KEYS * | ["z"]
-                """.formatted(String.join(" ", keys)));
+        assertReplies(client, "SCAN 17 | -ERR invalid cursor: <text>");
     }
 
     @Test

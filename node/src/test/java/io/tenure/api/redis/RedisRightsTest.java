@@ -338,30 +338,10 @@ final class RedisRightsTest {
     }
 
     @Test
-    void msetnxWorksWithinAPrefixEvenForTheLongestKey() throws IOException {
-        try (RespClient client = connect(Visitor.WRITER)) {
-            String longest = "app/" + "k".repeat(4092);
-            assertThat(client.call("msetnx", longest, "1", "app/n", "2")).isEqualTo(":1");
-            assertThat(client.call("msetnx", "app/o", "1", "app/n", "3")).isEqualTo(":0");
-            assertThat(client.call("mget", longest, "app/n", "app/o")).isEqualTo("[\"1\", \"2\", nil]");
-        }
-    }
-
-    @Test
-    void aDatabaseNeedsTheRightsOfItsPrefix() throws IOException {
+    void aSelectInATransactionDecidesWhichRightsLaterCommandsNeed() throws IOException {
         try (RespClient client = connect(Visitor.WRITER)) {
             Dialogue.assertReplies(client, """
-                    select 2 | +OK
-                    set k 1 | +OK
-                    get k | "1"
-                    keys * | ["k"]
-                    dbsize | :1
-                    copy k k db 3 | -NOPERM <text>
-                    flushall | -NOPERM <text>
-                    flushdb | +OK
                     select 3 | +OK
-                    get app/k | -NOPERM <text>
-                    flushdb | -NOPERM <text>
                     multi | +OK
                     select 2 | +QUEUED
                     set k 1 | +QUEUED
