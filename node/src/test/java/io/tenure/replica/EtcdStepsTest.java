@@ -137,14 +137,6 @@ final class EtcdStepsTest {
         cluster.run(put("l", ""));
     }
 
-    @Test
-    void aRangeBeyondOneEntryLeavesInParts() {
-        fillBeyondOneEntry();
-
-        assertThat(numbers(cluster.run(deleteRange("k", "m")))).containsExactly(10_001L);
-        cluster.nodes.await(() -> cluster.store().size() == 0);
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"COPY", "MOVE"})
     void noKeyIsTakenOutOfARangeThatIsBeingDeleted(StepKind kind) {

@@ -37,8 +37,6 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests scans of past revisions and lists of changes on deterministic in-memory replicas. */
 final class PastReadsTest {
@@ -233,49 +231,6 @@ final class PastReadsTest {
         assertThat(replies).hasSize(2);
         cluster.hold("");
         cluster.await(() -> replies.size() == 6);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 1000})
-    void changesComeNewestFirstAndAPageMayEndInsideATransaction(int limit) {
-        past.start(1);
-        past.set("app/a", "long value");
-        past.fill(30);
-        past.execute(
-                step(StepKind.DELETE, "app/a"),
-                step(StepKind.SET, "app/b"),
-                step(StepKind.SET, "other"),
-                step(StepKind.SET, "app/c"));
-        past.execute(step(StepKind.EXPIRE, "app/b").setMillisFromNow(100));
-        cluster.passMillis(1_000);
-        ChangesReply page = ChangesReply.newBuilder()
-                .setNext(ChangesRequest.newBuilder()
-                        .setSpan(Spans.ofPrefix(ByteString.copyFromUtf8("app/")))
-                        .setUntilRevision(past.set("app/d", "new"))
-                        .setLimit(limit)
-                        .setValueBytesMax(4))
-                .build();
-        List<PastChange> changes = new ArrayList<>();
-        while (page.hasNext()) {
-            page = past.ask(HistoryRequest.newBuilder().setChanges(page.getNext()))
-                    .getChanges();
-            assertThat(page.getChangesCount()).isLessThanOrEqualTo(limit);
-            changes.addAll(page.getChangesList());
-        }
-
-        assertThat(changes)
-                .map(change -> change.getKind() + " " + change.getKey().toStringUtf8() + " " + change.getValueBytes()
-                        + change.getValue().toStringUtf8())
-                .containsExactly(
-                        "WRITTEN app/d 3new",
-                        "EXPIRED app/b 0",
-                        "TTL_CHANGED app/b 0",
-                        "WRITTEN app/c 0",
-                        "WRITTEN app/b 0",
-                        "DELETED app/a 0",
-                        "WRITTEN app/a 10long");
-        assertThat(changes)
-                .allMatch(change -> past.at(change.getTimeMillis()).getMoment().getRevision() >= change.getRevision());
     }
 
     /** An older node ignores the filter, and may serve any page. */

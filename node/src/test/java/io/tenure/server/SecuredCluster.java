@@ -38,7 +38,7 @@ public final class SecuredCluster extends ClusterWithPorts {
     private final TestCertificates certificates;
     private final TlsFiles nodeFiles;
     private final TlsFiles root;
-    private Dialer rootDialer;
+    private final Dialer rootDialer;
 
     /** Starts the nodes with {@code security.stage: require}, and waits for a leader. */
     public SecuredCluster(Path folder, int nodes) throws IOException {
@@ -149,13 +149,6 @@ public final class SecuredCluster extends ClusterWithPorts {
         return TenureClient.connect(
                 ClientOptions.of(addresses()).withTimeout(Await.TIMEOUT),
                 Credentials.trusting(root.ca()).withCertificate(root.certificate(), root.key()));
-    }
-
-    /**
-     * Replaces the credentials with which {@link #status} and {@link #leader} connect, for a test that changes the CA.
-     */
-    public void useRoot(TlsFiles files) {
-        rootDialer = dialer(files, "");
     }
 
     /** Connects to the client port of a node. */

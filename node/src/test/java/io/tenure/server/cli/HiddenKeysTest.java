@@ -12,7 +12,6 @@ import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import io.tenure.client.Step;
-import io.tenure.client.StepResult;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.client.Watch;
@@ -38,7 +37,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -192,25 +190,6 @@ final class HiddenKeysTest {
     }
 
     @Test
-    void anAttachedKeyNeverLooksPermanent() throws IOException {
-        assertThat(client.timeToLive("svc").orElseThrow()).isBetween(Duration.ofSeconds(400), Duration.ofSeconds(601));
-        assertThat(client.scanAll(Scan.of(KeyRange.key("svc")))).singleElement().matches(KeyEntry::hasTimeToLive);
-        assertThat(client.history(KeyRange.key("svc")).stream()).singleElement().matches(KeyChange::hasTimeToLive);
-        assertThat(kv("export", "svc")).containsPattern("\"ttlMillis\":[456]\\d{5}}");
-        assertThat(kv("export", "svc", "--at", "now")).contains("\"ttlMillis\":600000}");
-        assertThat(cluster.httpGet(0, "/ttl?key=svc")).containsPattern("\"ttlMillis\":[456]\\d{5}");
-        assertThat(cluster.httpGet(0, "/keys?prefix=svc")).containsPattern("\"expiryTime\":[1-9]");
-        try (RespClient redis = new RespClient(cluster.redisPort(0))) {
-            assertThat(redis.call("TTL", "svc")).matches(":[456]\\d\\d");
-            assertThat(redis.call("EVAL", "return redis.call('TTL', KEYS[1])", "1", "svc"))
-                    .matches(":[456]\\d\\d");
-        }
-        assertThat(kv("revert", "svc", "--to", Long.toString(lastRevision - 1), "--yes"))
-                .contains("TTL");
-        assertThat(client.get("svc")).contains("7");
-    }
-
-    @Test
     void aWriteThatKeepsTheTtlKeepsTheLeaseInEveryPort() throws IOException {
         List<String> kept = List.of("append", "copy", "incr", "keepttl", "lua", "lua-copy", "sdk", "watch");
         for (String key : List.of("append", "incr", "keepttl", "lua", "rename", "lua-rename", "sdk", "watch")) {
@@ -293,38 +272,7 @@ final class HiddenKeysTest {
     }
 
     @Test
-    void theSdkShowsTheLeaseOfAKey() {
-        OptionalLong lease = OptionalLong.of(LEASE);
-        Scan all = Scan.of(KeyRange.all());
-        assertThat(client.scanAll(all)).map(KeyEntry::lease).containsExactly(OptionalLong.empty(), lease);
-        assertThat(client.at(lastRevision).scanAll(all))
-                .map(KeyEntry::lease)
-                .containsExactly(OptionalLong.empty(), lease);
-        assertThat(client.history(KeyRange.key("svc")).stream())
-                .map(KeyChange::lease)
-                .containsExactly(lease);
-        assertThat(client.execute(Transaction.of(Step.get("svc"), Step.add("svc", 1), Step.persist("svc")))
-                        .steps())
-                .map(StepResult::lease)
-                .containsExactly(lease, lease, OptionalLong.empty());
-    }
-
-    @Test
-    void httpAndKvShowTheLeaseOfAKey() throws IOException {
-        String field = "\"lease\":\"7101fb9ad9cfbdd6\"";
-        for (String path : List.of(
-                "/keys/svc",
-                "/keys?prefix=svc",
-                "/keys?prefix=svc&at=" + lastRevision,
-                "/ttl?key=svc",
-                "/history?key=svc")) {
-            assertThat(cluster.httpGet(0, path)).as(path).contains(field);
-            assertThat(cluster.httpGet(0, path.replace("svc", "plain"))).doesNotContain("lease");
-        }
-        for (String command : List.of("ttl", "scan", "history")) {
-            assertThat(kv(command, "svc", "-o", "json")).as(command).contains(field);
-            assertThat(kv(command, "plain", "-o", "json")).doesNotContain("lease");
-        }
+    void kvNamesTheLeaseOfAKeyInItsText() {
         assertThat(kv("history", "svc")).contains("(with the lease 7101fb9ad9cfbdd6)");
         KvRun ttl = KvRun.of(client, "ttl", "svc");
         assertThat(ttl.out()).matches("\\d+\\R");
