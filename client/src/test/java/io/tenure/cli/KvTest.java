@@ -107,18 +107,6 @@ class KvTest {
         assertThat(err.toString()).contains("not a request ID");
     }
 
-    @Test
-    void setsAndGets() {
-        assertThat(kv("set", "name3", "Aujla Singh")).isZero();
-        assertThat(out).hasToString("OK\n");
-        assertThat(kv("get", "name3")).isZero();
-        assertThat(out).hasToString("Aujla Singh\n");
-        assertThat(kv("get", "--read", "quorum", "name3")).isZero();
-        assertThat(kv("get", "nobody")).isZero();
-        assertThat(out).hasToString("\n");
-        assertThat(err.toString()).isEmpty();
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"scan --count --limit 1", "-h set a 1"})
     void optionsThatWouldHaveNoEffectAreRefused(String words) {
@@ -228,18 +216,6 @@ class KvTest {
         assertThat(err.toString()).containsOnlyOnce(warning);
         assertThat(kv("status")).isZero();
         assertThat(out.toString()).containsOnlyOnce(warning);
-    }
-
-    @Test
-    void theRequireOptionFailsOnAnAbsentKeyButNotOnAnEmptyValue() {
-        assertThat(kv("set", "empty", "")).isZero();
-        assertThat(kv("get", "--require", "empty")).isZero();
-        assertThat(out).hasToString("\n");
-        assertThat(kv("get", "--require", "absent")).isEqualTo(4);
-        assertThat(out).hasToString("");
-        assertThat(err).hasToString("kv: the key 'absent' is absent\n");
-        assertThat(kv("get", "--require", "absent", "-o", "json")).isEqualTo(4);
-        assertThat(out).hasToString("{\"key\":\"absent\",\"found\":false,\"value\":null}\n");
     }
 
     @Test

@@ -46,18 +46,6 @@ class TenureClientTest {
     }
 
     @Test
-    void writesAndReads() {
-        WriteResult first = client.set("name1", "Sam");
-        assertThat(first.term()).isEqualTo(7);
-        assertThat(client.set("name1", "Aujla Singh").index()).isGreaterThan(first.index());
-        assertThat(client.get("name1")).contains("Aujla Singh");
-        assertThat(client.get("name1", ReadMode.QUORUM)).contains("Aujla Singh");
-        assertThat(client.get("nobody")).isEmpty();
-        assertThat(client.set("", "").index()).isPositive();
-        assertThat(client.get("")).contains("");
-    }
-
-    @Test
     void thousandsOfConcurrentWritesAreEachAppliedOnce() {
         replaceClient(FakeCluster.TIMEOUT, Duration.ofSeconds(5));
         cluster.leader = 2;

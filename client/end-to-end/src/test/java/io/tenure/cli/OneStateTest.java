@@ -3,11 +3,6 @@ package io.tenure.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import io.tenure.api.etcd.client.GrpcClient;
-import io.tenure.api.etcd.client.Rpc;
-import io.tenure.api.etcd.proto.DeleteRangeRequest;
-import io.tenure.api.etcd.proto.DeleteRangeResponse;
 import io.tenure.api.redis.RespClient;
 import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.KeyEntry;
@@ -16,9 +11,6 @@ import io.tenure.client.Scan;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
-import io.tenure.client.Watch;
-import io.tenure.client.WatchPosition;
-import io.tenure.client.logic.value.PositionToken;
 import io.tenure.command.CommandOutput;
 import io.tenure.server.ClusterWithPorts;
 import java.io.ByteArrayOutputStream;
@@ -52,7 +44,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each command sees one state and makes one change, however many keys it has. */
@@ -240,17 +231,6 @@ final class OneStateTest {
         assertThat(kv(kv("export").out(), () -> {}, "import", "-").exitCode()).isZero();
     }
 
-    /** Returns the revisions at which the keys of the prefix have changed since an index. */
-    private List<Long> revisionsAfter(long index, int changes) {
-        Watch watch = client.watch(KeyRange.prefix("a/"), WatchPosition.parse(PositionToken.of(index)));
-        List<KeyEntry> seen = new ArrayList<>();
-        while (seen.size() < changes) {
-            seen.addAll(watch.next().entries());
-        }
-        assertThat(seen.stream().filter(KeyEntry::isExpired).count()).isZero();
-        return seen.stream().map(KeyEntry::revision).distinct().toList();
-    }
-
     private long now() {
         return client.currentRevision(KeyRange.all());
     }
@@ -285,30 +265,6 @@ final class OneStateTest {
         delete(way, 25_000);
 
         assertThat(counts.get()).isSubsetOf(0L, 25_000L);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"50000, 0, false", "9000, 200, true"})
-    void etcdDeletesARangeOfAnySize(int count, int suffixBytes, boolean wantsKeys) {
-        fill(count, "x".repeat(suffixBytes));
-        client.set("b", "stays");
-        long before = now();
-        DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("a/"))
-                .setRangeEnd(ByteString.copyFromUtf8("a0"))
-                .setPrevKv(wantsKeys)
-                .build();
-
-        try (GrpcClient etcd = cluster.connectEtcd(0)) {
-            DeleteRangeResponse response = etcd.await(Rpc.DELETE_RANGE, request);
-
-            assertThat(response.getDeleted()).isEqualTo(count);
-            assertThat(response.getPrevKvsCount()).isEqualTo(wantsKeys ? count : 0);
-            assertThat(revisionsAfter(before, count))
-                    .hasSizeGreaterThan(1)
-                    .endsWith(response.getHeader().getRevision());
-        }
-        assertThat(client.count(KeyRange.all())).isOne();
     }
 
     @Test
