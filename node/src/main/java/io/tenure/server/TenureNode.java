@@ -314,6 +314,11 @@ public final class TenureNode implements NodeProcess {
         return host.clientPort();
     }
 
+    /** Returns the index of the last applied entry, or 0 while the node does not serve. */
+    long appliedIndex() {
+        return host.serving().map(open -> open.replica().store().appliedIndex()).orElse(0L);
+    }
+
     @Override
     public void transferLeadership() {
         host.serving()

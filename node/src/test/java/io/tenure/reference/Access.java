@@ -100,9 +100,13 @@ public record Access(Store store, long revision, User user) {
             return true;
         }
         List<Kv> keys = store.keysOfLease(lease, revision);
-        return keys.isEmpty()
-                ? store.users().get(store.grants().get(lease).owner()).writePrefixes().stream()
-                        .allMatch(prefix -> user.mayWrite(Scans.prefix(ByteString.copyFromUtf8(prefix))))
-                : keys.stream().map(Kv::getKey).allMatch(right);
+        String owner = store.grants().get(lease).owner();
+        if (!keys.isEmpty()) {
+            return keys.stream().map(Kv::getKey).allMatch(right);
+        }
+        return owner.isEmpty()
+                ? !user.writePrefixes().isEmpty()
+                : store.users().get(owner).writePrefixes().stream()
+                        .allMatch(prefix -> user.mayWrite(Scans.prefix(ByteString.copyFromUtf8(prefix))));
     }
 }

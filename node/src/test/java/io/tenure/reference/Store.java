@@ -42,7 +42,7 @@ public final class Store {
         }
     }
 
-    /** Who has granted a lease, and when it ends unless it is renewed. */
+    /** Who has granted a lease, which is empty for a caller without TLS, and when it ends unless it is renewed. */
     public record Grant(String owner, long endMillis) {}
 
     /** A deleted key has version 0. */

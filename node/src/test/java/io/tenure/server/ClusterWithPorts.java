@@ -206,6 +206,11 @@ public class ClusterWithPorts implements AutoCloseable {
         return (leader() + 1) % nodes;
     }
 
+    /** Returns whether a running node has applied anything after this entry. It sends no request. */
+    public boolean hasAppliedMoreThan(long index) {
+        return running.values().stream().anyMatch(node -> node.appliedIndex() > index);
+    }
+
     /** The nodes that were started and not stopped, by ID. */
     public Map<Integer, TenureNode> running() {
         return Collections.unmodifiableMap(running);

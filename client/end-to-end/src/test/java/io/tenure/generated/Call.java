@@ -12,4 +12,9 @@ public record Call(String name, int weight, Body body) {
     public interface Body {
         void run(Run run) throws Exception;
     }
+
+    /** Returns the first two words of the name, which the forms of one command share. */
+    String family() {
+        return name.replaceFirst("^(\\S+ \\S+) .*", "$1");
+    }
 }

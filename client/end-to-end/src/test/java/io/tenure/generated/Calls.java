@@ -13,10 +13,10 @@ import io.tenure.generated.sdk.SdkRecipes;
 import io.tenure.generated.sdk.SdkTransactions;
 import io.tenure.generated.sdk.SdkWatch;
 import io.tenure.generated.sdk.SdkWrites;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The calls of all interfaces. */
@@ -38,27 +38,27 @@ final class Calls {
             .flatMap(List::stream)
             .toList();
 
-    private static final Pattern FILLING = Pattern.compile("sdk (set|setAll)|etcd (KV/Put|Lease/LeaseGrant)");
+    private static final String FILLING = "^sdk (set|setAll)$|^etcd (KV/Put|Lease/LeaseGrant)$";
 
     private Calls() {}
 
-    /** Returns the calls whose names are most like these, and a few that create keys and leases for them. */
-    static List<Call> aimingAt(List<String> names) {
-        List<Call> calls = new ArrayList<>();
-        for (String name : names) {
-            int longest = ALL.stream()
-                    .mapToInt(call -> likeness(call.name(), name))
-                    .max()
-                    .orElseThrow();
-            ALL.stream()
-                    .filter(call -> likeness(call.name(), name) == longest)
-                    .forEach(call -> calls.add(new Call(call.name(), 2, call.body())));
-        }
-        int weight = 1 + calls.size() / 6;
-        ALL.stream()
-                .filter(call -> FILLING.matcher(call.name()).matches())
-                .forEach(call -> calls.add(new Call(call.name(), weight, call.body())));
-        return calls;
+    static List<Call> matching(String regex) {
+        Pattern pattern = Pattern.compile(regex);
+        return ALL.stream().filter(call -> pattern.matcher(call.name()).find()).toList();
+    }
+
+    /** Returns the pattern for the calls whose names are most like these, and a few that create keys and leases. */
+    static String aimingAt(List<String> names) {
+        return names.stream()
+                .flatMap(name -> {
+                    int longest = ALL.stream()
+                            .mapToInt(call -> likeness(call.name(), name))
+                            .max()
+                            .orElseThrow();
+                    return ALL.stream().map(Call::name).filter(other -> likeness(other, name) == longest);
+                })
+                .distinct()
+                .collect(Collectors.joining("|", "^(", ")$|" + FILLING));
     }
 
     /** The length of the common prefix. */

@@ -13,6 +13,7 @@ import io.tenure.reference.User;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.Await;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.concurrent.Callable;
 import javax.net.ssl.SSLContext;
 
 /** Secured nodes in this JVM with all ports, the users of the model, and their connections. */
@@ -41,19 +42,28 @@ public final class Cluster implements AutoCloseable {
 
     private final Path directory;
     private final int size;
+    private final boolean requiresTls;
     private final SecuredCluster nodes;
     private final Map<String, TlsFiles> certificates = new HashMap<>();
     private final Map<String, SSLContext> tls = new HashMap<>();
     private final Map<String, AutoCloseable> connections = new LinkedHashMap<>();
 
-    Cluster(Path directory, int size) throws IOException {
+    /** Without {@code requiresTls}, root connects in plaintext, which is how a cluster without security is used. */
+    Cluster(Path directory, int size, boolean requiresTls) throws IOException {
+        this.requiresTls = requiresTls;
         this.directory = directory;
         this.size = size;
         String settings = (size == 1 ? "" : STEADY) + "limits: {connectionsMax: 100, valueBytesMax: "
                 + SIZES.valueBytesMax() + "}";
         String redis = "timeoutMillis: 60000, scriptMillisMax: 60000, databases: "
                 + (size == 1 ? "{1: a/, 2: b/}" : "{0: a/, 2: b/}");
-        nodes = new SecuredCluster(directory, size, "realm: " + SecuredCluster.REALM, settings, ETCD_SETTINGS, redis);
+        nodes = new SecuredCluster(
+                directory,
+                size,
+                "realm: " + SecuredCluster.REALM + (requiresTls ? "" : ", stage: connect"),
+                settings,
+                ETCD_SETTINGS,
+                redis);
         certificates.put(User.ROOT.name(), nodes.root());
     }
 
@@ -62,8 +72,7 @@ public final class Cluster implements AutoCloseable {
         Token token = Token.generate();
         Files.writeString(tokenFile(user), token.secret());
         boolean isRoot = user.equals(User.ROOT);
-        sdk(User.ROOT)
-                .users()
+        admin().users()
                 .add(
                         user.name(),
                         isRoot
@@ -98,16 +107,31 @@ public final class Cluster implements AutoCloseable {
         return size == 1 ? Map.of(0, "", 1, "a/", 2, "b/") : Map.of(0, "a/", 2, "b/");
     }
 
-    /** Opens a connection with the user's certificate. The caller closes it. */
+    /** The cluster records no user for what is done without TLS. */
+    public boolean usesTls(User user) {
+        return requiresTls || !user.equals(User.ROOT);
+    }
+
+    /** Opens a connection as this user. The caller closes it. */
     public Socket socket(User user, int port) throws IOException {
+        if (!usesTls(user)) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+            socket.setSoTimeout(Await.TIMEOUT_MILLIS);
+            socket.setTcpNoDelay(true);
+            return socket;
+        }
         return SecuredCluster.socket(
                 tls.computeIfAbsent(user.name(), _ -> SecuredCluster.sslContext(certificate(user))), port);
     }
 
     /** Returns the connection with this name, and opens it if there is none. {@link #disconnect} closes it. */
-    public <T extends AutoCloseable> T connection(String name, Class<T> type, Supplier<T> open) {
+    public <T extends AutoCloseable> T connection(String name, Class<T> type, Callable<T> open) {
         if (!connections.containsKey(name)) {
-            connections.put(name, open.get());
+            try {
+                connections.put(name, open.call());
+            } catch (Exception e) {
+                throw new IllegalStateException(name + " could not be opened", e);
+            }
         }
         return type.cast(connections.get(name));
     }
@@ -117,14 +141,25 @@ public final class Cluster implements AutoCloseable {
         return connection(
                 "sdk " + user.name(),
                 TenureClient.class,
-                () -> TenureClient.connect(
-                        ClientOptions.of(nodes.addresses()).withTimeout(Await.TIMEOUT),
-                        Credentials.trusting(files.ca()).withCertificate(files.certificate(), files.key())));
+                () -> !usesTls(user)
+                        ? nodes.connect()
+                        : TenureClient.connect(
+                                ClientOptions.of(nodes.addresses()).withTimeout(Await.TIMEOUT),
+                                Credentials.trusting(files.ca()).withCertificate(files.certificate(), files.key())));
+    }
+
+    /** Returns a client with the root certificate, without which nobody can manage users. */
+    public TenureClient admin() {
+        return connection("admin", TenureClient.class, nodes::connectAsRoot);
     }
 
     public GrpcClient etcd(User user, int node) {
         return connection(
-                "etcd " + user.name() + node, GrpcClient.class, () -> nodes.connectEtcd(node, certificate(user)));
+                "etcd " + user.name() + node,
+                GrpcClient.class,
+                () -> usesTls(user)
+                        ? nodes.connectEtcd(node, certificate(user))
+                        : GrpcClient.to(nodes.etcdAddress(node)));
     }
 
     /** Closes one connection, so that the next use of its name opens another. */

@@ -36,6 +36,9 @@ public final class Commits {
     }
 
     void fetch() {
+        if (!cluster.nodes().hasAppliedMoreThan(newest)) {
+            return;
+        }
         TenureClient root = cluster.sdk(User.ROOT);
         long present = root.currentRevision(KeyRange.all());
         if (present > newest && newest > 0) {

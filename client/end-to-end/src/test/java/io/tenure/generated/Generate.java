@@ -23,8 +23,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** The command behind {@code generate.sh}, which describes the options. */
 public final class Generate {
@@ -93,9 +91,7 @@ public final class Generate {
     }
 
     private static int run(Map<String, String> options) throws Exception {
-        Predicate<String> isChosen = Pattern.compile(options.get("--only")).asPredicate();
-        List<Call> calls =
-                Calls.ALL.stream().filter(call -> isChosen.test(call.name())).toList();
+        List<Call> calls = Calls.matching(options.get("--only"));
         if (calls.isEmpty()) {
             System.err.println("--only matches none of "
                     + Calls.ALL.stream().map(Call::name).toList() + ".");
@@ -115,7 +111,7 @@ public final class Generate {
             }
             return null;
         };
-        // A seed often waits, because a node lists its newest changes at most ten times a second.
+        // A seed often waits, for the disk or for an election.
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Future<Void> done :
                     threads.invokeAll(Collections.nCopies(Integer.parseInt(options.get("--threads")), worker))) {
@@ -134,8 +130,9 @@ public final class Generate {
             throws IOException, ReflectiveOperationException {
         List<String> missing = ProductCalls.missingFrom(succeeded);
         for (long seed = firstSeed; seed < firstSeed + AIMED_SEEDS_MAX && !missing.isEmpty(); seed++) {
-            System.out.println("Seed " + seed + " aims at " + missing.size() + " call(s).");
-            if (!passes(seed, Calls.aimingAt(missing), options, succeeded)) {
+            String only = Calls.aimingAt(missing);
+            System.out.println("Adding --seed " + seed + " --only '" + only + "'.");
+            if (!passes(seed, Calls.matching(only), options, succeeded)) {
                 return false;
             }
             missing = ProductCalls.missingFrom(succeeded);

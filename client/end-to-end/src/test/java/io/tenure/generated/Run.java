@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
@@ -58,6 +59,7 @@ public final class Run {
     private long lastRevision;
     private long historyStart;
     private long ringStart;
+    private boolean haveNodesRestarted;
 
     Run(Cluster cluster, List<String> commands, Set<String> succeeded) throws IOException {
         this.cluster = cluster;
@@ -95,11 +97,12 @@ public final class Run {
     public void settle() throws Exception {
         commits.fetch();
         commits.requireAllExplained();
-        StateChecks checks = new StateChecks(cluster, model, commits.newest());
-        checks.checkMembers();
-        if (commits.newest() > present) {
-            checks.checkExpiryTimes(present);
+        if (commits.newest() > present || haveNodesRestarted) {
+            StateChecks checks = new StateChecks(cluster, model, commits.newest());
+            checks.checkMembers();
+            checks.checkExpiryTimes(present, haveNodesRestarted);
         }
+        haveNodesRestarted = false;
         present = commits.newest();
         for (Watcher watcher : List.copyOf(watchers)) {
             watcher.catchUp(present);
@@ -108,6 +111,7 @@ public final class Run {
 
     void finish() throws IOException {
         StateChecks checks = new StateChecks(cluster, model, present);
+        checks.checkExpiryTimes(present, true);
         checks.checkHistory(historyStart);
         checks.checkBackup();
     }
@@ -143,6 +147,11 @@ public final class Run {
     /** The node that this step should talk to. It has all earlier changes. */
     public int node() {
         return node;
+    }
+
+    /** Names this user's connection to a port. HTTP ports close idle connections, so each minute has its own. */
+    public String httpConnectionName(String port, int toNode) {
+        return port + " " + user().name() + toNode + " " + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
     }
 
     public TenureClient sdk() {
@@ -256,9 +265,9 @@ public final class Run {
     public void expect(Effect effect) {
         commits.fetch();
         lastRevision = commits.accept(effect, false);
+        String creator = cluster.usesTls(user()) ? user().name() : "";
         effect.leaseSeconds()
-                .forEach((id, seconds) ->
-                        model.grants().put(id, new Store.Grant(user().name(), nowMillis + 1000 * seconds)));
+                .forEach((id, seconds) -> model.grants().put(id, new Store.Grant(creator, nowMillis + 1000 * seconds)));
     }
 
     /** Waits until a key whose tiny TTL was expected has expired. */
@@ -289,6 +298,7 @@ public final class Run {
 
     /** Call this before nodes stop. It closes all connections and watches. */
     public void disconnect() {
+        haveNodesRestarted = true;
         watchers.clear();
         cluster.disconnect();
     }

@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -15,8 +17,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** The steps of one seed. Each has its own seed for its arguments, so any of them can be left out. */
-record Sequence(int nodes, List<Drawn> steps) {
-    private static final int SEEDS_PER_LARGE_CLUSTER = 8;
+record Sequence(int nodes, boolean requiresTls, List<Drawn> steps) {
+    private static final int SEEDS_PER_LARGE_CLUSTER = 16;
+    private static final int SEEDS_PER_TLS_CLUSTER = 5;
+
+    /** A seed leaves out some calls and favors others, so that seeds reach states that an even mix would not. */
+    private static final List<Integer> FACTORS = List.of(0, 0, 1, 3);
 
     record Drawn(Call call, long seed) {}
 
@@ -25,11 +31,17 @@ record Sequence(int nodes, List<Drawn> steps) {
 
     static Sequence of(long seed, int length, List<Call> calls) {
         RandomGenerator random = new SplittableRandom(seed);
-        List<Call> weighted = calls.stream()
-                .flatMap(call -> Collections.nCopies(call.weight(), call).stream())
-                .toList();
+        List<Call> weighted = new ArrayList<>();
+        while (weighted.isEmpty()) {
+            Map<String, Integer> factors = new HashMap<>();
+            for (Call call : calls) {
+                int factor = factors.computeIfAbsent(call.family(), _ -> FACTORS.get(random.nextInt(FACTORS.size())));
+                weighted.addAll(Collections.nCopies(factor * call.weight(), call));
+            }
+        }
         return new Sequence(
                 (seed + 1) % SEEDS_PER_LARGE_CLUSTER == 0 ? 3 : 1,
+                (seed + 1) % SEEDS_PER_TLS_CLUSTER == 0,
                 Stream.generate(() -> new Drawn(weighted.get(random.nextInt(weighted.size())), random.nextLong()))
                         .limit(length)
                         .toList());
@@ -40,7 +52,7 @@ record Sequence(int nodes, List<Drawn> steps) {
         Path directory = Files.createTempDirectory("tenure-generated-");
         List<String> commands = new ArrayList<>();
         int begun = 0;
-        try (Cluster cluster = new Cluster(directory, nodes)) {
+        try (Cluster cluster = new Cluster(directory, nodes, requiresTls)) {
             Run run = new Run(cluster, commands, succeeded);
             for (Drawn step : steps) {
                 begun++;
@@ -49,7 +61,7 @@ record Sequence(int nodes, List<Drawn> steps) {
             run.finish();
             return Optional.empty();
         } catch (Exception | AssertionError e) {
-            return Optional.of(new Failure(new Sequence(nodes, steps.subList(0, begun)), commands, e));
+            return Optional.of(new Failure(new Sequence(nodes, requiresTls, steps.subList(0, begun)), commands, e));
         } finally {
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.toList().reversed()) {
@@ -64,7 +76,10 @@ record Sequence(int nodes, List<Drawn> steps) {
         long startNanos = System.nanoTime();
         Failure best = failure;
         if (failure.sequence().nodes() > 1 && timeMax.isPositive()) {
-            best = new Sequence(1, failure.sequence().steps())
+            best = new Sequence(
+                            1,
+                            failure.sequence().requiresTls(),
+                            failure.sequence().steps())
                     .failsLike(failure)
                     .orElse(failure);
         }
@@ -74,7 +89,8 @@ record Sequence(int nodes, List<Drawn> steps) {
                             && System.nanoTime() - startNanos < timeMax.toNanos(); ) {
                 List<Drawn> fewer = new ArrayList<>(best.sequence().steps());
                 fewer.subList(at, at + block).clear();
-                Optional<Failure> smaller = new Sequence(best.sequence().nodes(), fewer).failsLike(best);
+                Optional<Failure> smaller =
+                        new Sequence(best.sequence().nodes(), best.sequence().requiresTls(), fewer).failsLike(best);
                 best = smaller.orElse(best);
                 at += smaller.isPresent() ? 0 : block;
             }

@@ -51,9 +51,16 @@ record StateChecks(Cluster cluster, Store model, long present) {
     }
 
     /** The model learns the exact expiry times here, after which they may no longer differ. */
-    void checkExpiryTimes(long changedAfter) {
-        for (KeyEntry entry :
-                cluster.sdk(User.ROOT).scanAll(Scan.of(KeyRange.all())).toList()) {
+    void checkExpiryTimes(long changedAfter, boolean ofAllKeys) {
+        List<KeyRange> ranges = ofAllKeys
+                ? List.of(KeyRange.all())
+                : model.history(KeySpan.getDefaultInstance(), changedAfter, present).stream()
+                        .filter(change -> change.getDeadlineMillis() > 0)
+                        .map(change -> KeyRange.key(change.getKey().toByteArray()))
+                        .toList();
+        for (KeyEntry entry : ranges.stream()
+                .flatMap(range -> cluster.sdk(User.ROOT).scanAll(Scan.of(range)))
+                .toList()) {
             ByteString key = ByteString.copyFrom(entry.keyBytes());
             long expected = model.version(key, present).getDeadlineMillis();
             long actual = entry.hasTimeToLive() ? entry.expiryMillis() : 0;

@@ -1,5 +1,6 @@
 package io.tenure.replica.history;
 
+import io.tenure.protocol.Limits;
 import io.tenure.raft.Freshness;
 import io.tenure.stage.Clock;
 import io.tenure.storage.history.Mark;
@@ -15,7 +16,7 @@ final class Sampler {
     /**
      * The shortest time between two samples: it applies after a discarded sample, or while a reader waits for a sample.
      */
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.orShrunk(100, 1));
     /**
      * If the wall clock and the monotonic clock move apart by more than this between two samples, the wall clock was
      * set, or the machine was suspended.

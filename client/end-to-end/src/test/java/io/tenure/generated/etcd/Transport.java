@@ -14,7 +14,6 @@ import io.tenure.reference.EtcdReply;
 import io.tenure.reference.random.Arguments;
 import io.tenure.transport.Await;
 import java.io.IOException;
-import java.net.Socket;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -51,12 +50,35 @@ enum Transport {
     }
 
     <Q extends Message> EtcdReply send(Run run, Rpc<Q, ? extends Message> rpc, Q request) throws Exception {
+        if (this == JSON) {
+            return open(
+                            run,
+                            rpc,
+                            request,
+                            run.cluster()
+                                    .connection(
+                                            run.httpConnectionName("json", run.node()),
+                                            JsonClient.class,
+                                            () -> connect(run)))
+                    .next();
+        }
         try (Exchange<Q> exchange = open(run, rpc, request)) {
             return exchange.next();
         }
     }
 
+    private static JsonClient connect(Run run) throws IOException {
+        return new JsonClient(
+                run.cluster().socket(run.user(), run.cluster().nodes().etcdPort(run.node())));
+    }
+
+    /** Closing the result cancels the call. */
     <Q extends Message> Exchange<Q> open(Run run, Rpc<Q, ? extends Message> rpc, Q request) throws IOException {
+        return open(run, rpc, request, this == JSON ? connect(run) : null);
+    }
+
+    private <Q extends Message> Exchange<Q> open(Run run, Rpc<Q, ? extends Message> rpc, Q request, JsonClient client)
+            throws IOException {
         String path = "/v3/"
                 + GRPC.nameOf(rpc)
                         .substring("etcd ".length())
@@ -66,9 +88,7 @@ enum Transport {
         String json = JsonMessages.print(request, run.draw());
         run.say("curl $ETCD" + path + " -d '" + json + "'" + (this == GRPC ? " # sent over gRPC" : ""));
         if (this == JSON) {
-            Socket socket =
-                    run.cluster().socket(run.user(), run.cluster().nodes().etcdPort(run.node()));
-            return new JsonExchange<>(new JsonClient(socket), rpc, path, json, run.draw());
+            return new JsonExchange<>(client, rpc, path, json, run.draw());
         }
         GrpcStream<Q, ? extends Message> stream =
                 run.cluster().etcd(run.user(), run.node()).open(rpc, CallOptions.NONE);

@@ -10,12 +10,10 @@ import io.tenure.reference.ports.HttpMeaning;
 import io.tenure.reference.ports.HttpMeaning.Request;
 import io.tenure.reference.ports.Patterns;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,13 +27,9 @@ record Response(int status, Map<String, String> headers, ByteString body) {
         return send(run, connect(run, node), request);
     }
 
-    private static RawHttp connect(Run run, int node) {
-        try {
-            return new RawHttp(
-                    run.cluster().socket(run.user(), run.cluster().nodes().httpPort(node)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static RawHttp connect(Run run, int node) throws IOException {
+        return new RawHttp(
+                run.cluster().socket(run.user(), run.cluster().nodes().httpPort(node)));
     }
 
     private static RawHttp send(Run run, RawHttp http, Request request) throws IOException {
@@ -64,8 +58,7 @@ record Response(int status, Map<String, String> headers, ByteString body) {
 
     /** Also checks the response against {@code openapi.json}. */
     static Response to(Run run, int node, Request request) throws IOException {
-        // The port closes a connection that is idle for 90 seconds, so each minute has its own.
-        String name = "http " + run.user().name() + node + " " + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+        String name = run.httpConnectionName("http", node);
         Response response =
                 readFrom(send(run, run.cluster().connection(name, RawHttp.class, () -> connect(run, node)), request));
         if ("close".equals(response.headers.get("connection"))) {

@@ -149,7 +149,7 @@ public final class KvCommand {
                 + words.stream()
                         .map(word -> word.matches("[\\w/=.-]+") ? word : "'" + word + "'")
                         .collect(Collectors.joining(" ")));
-        result = KvRun.of(run.sdk(), words.toArray(String[]::new));
+        result = KvRun.of(name.startsWith("user") ? run.cluster().admin() : run.sdk(), words.toArray(String[]::new));
         return result.exitCode();
     }
 

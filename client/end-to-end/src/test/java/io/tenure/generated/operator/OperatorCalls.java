@@ -16,15 +16,24 @@ import java.util.List;
 public final class OperatorCalls {
     public static final List<Call> ALL = List.of(
             new Call("kv backup", 1, OperatorCalls::backUp),
-            new Call("tenure restore", 1, OperatorCalls::restoreSeveral),
+            rare("tenure restore", OperatorCalls::restoreSeveral),
             new Call("kv purge-history", 1, OperatorCalls::purge),
-            new Call("tenure restart", 1, OperatorCalls::restart),
+            rare("tenure restart", OperatorCalls::restart),
             new Call("sdk transfer", 3, OperatorCalls::transfer),
             new Call("kv user set", 1, OperatorCalls::changeRights));
 
     private static final Grounds NONE = new Grounds(false, false, false, false);
 
     private OperatorCalls() {}
+
+    /** Starting a node takes as long as a hundred other calls. */
+    private static Call rare(String name, Call.Body body) {
+        return new Call(name, 1, run -> {
+            if (run.draw().oneIn(3)) {
+                body.run(run);
+            }
+        });
+    }
 
     private static Path backUp(Run run) {
         run.actAs(User.ROOT);

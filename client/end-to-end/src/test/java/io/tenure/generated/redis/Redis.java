@@ -15,7 +15,6 @@ import io.tenure.reference.ports.RandomRedisCommands;
 import io.tenure.reference.ports.RedisCommands;
 import io.tenure.reference.ports.RedisMeaning;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,14 +36,12 @@ final class Redis {
     Redis(Run run, String name) throws IOException {
         this.run = run;
         int node = run.node();
-        client = run.cluster().connection("redis " + run.user().name() + node + name, RespClient.class, () -> {
-            try {
-                return new RespClient(
-                        run.cluster().socket(run.user(), run.cluster().nodes().redisPort(node)));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        client = run.cluster()
+                .connection(
+                        "redis " + run.user().name() + node + name,
+                        RespClient.class,
+                        () -> new RespClient(run.cluster()
+                                .socket(run.user(), run.cluster().nodes().redisPort(node))));
         database = run.draw().oneIn(2)
                 ? 0
                 : run.draw()

@@ -126,7 +126,8 @@ public final class SdkRecipes {
             FutureTask<Optional<HeldKey>> second =
                     new FutureTask<>(() -> new FencedLock(keepAlive, key, "me").acquire(Await.TIMEOUT));
             Thread.ofVirtual().start(second);
-            Scan waiters = Scan.of(KeyRange.prefix(key + ".waiters/"));
+            Scan waiters =
+                    Scan.of(KeyRange.prefix(run.cluster().usesTls(run.user()) ? key + ".waiters/" : "__tenure/"));
             Await.until("the second one waits", () -> run.sdk().scan(waiters).count() == 1);
             KeyEntry place = run.sdk().scan(waiters).entries().getFirst();
             run.expect(claim(text(place.key()), ByteString.EMPTY));

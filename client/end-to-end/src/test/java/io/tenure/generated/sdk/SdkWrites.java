@@ -24,7 +24,6 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.reference.Scans;
-import io.tenure.reference.User;
 import io.tenure.reference.random.Arguments;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -244,8 +243,7 @@ public final class SdkWrites {
         assertThat(form.call(c -> c.ask(id), c -> c.askAsync(id)).revision())
                 .as("the revision of the retried write")
                 .isEqualTo(run.lastRevision());
-        KeyHistory history =
-                run.cluster().sdk(User.ROOT).history(KeyRange.all()).after(run.present());
+        KeyHistory history = run.cluster().admin().history(KeyRange.all()).after(run.present());
         assertThat(history.withOrigins(List.of(session)).stream())
                 .isNotEmpty()
                 .allMatch(KeyChange::isInSession)
