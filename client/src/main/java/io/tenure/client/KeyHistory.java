@@ -20,7 +20,7 @@ public final class KeyHistory {
     private static final long UNSET = -1;
 
     /** Many callers want only the newest changes, so the first page does not search far. Later pages search further. */
-    private static final int FIRST_SEARCH_BYTES = 1 << 20;
+    private static final int FIRST_SEARCH_BYTES = Limits.orShrunk(1 << 20, 1 << 10);
 
     private final HistoryRequests requests;
     private final ChangesRequest query;

@@ -89,6 +89,19 @@ public final class Scans {
         return page.build();
     }
 
+    /** Returns the first rows that fit into a page, but at least one unless the limit is 0. */
+    public static List<KeyState> firstPage(List<KeyState> rows, int limit, int bytesMax) {
+        int count = 0;
+        for (long bytes = 0; count < Math.min(limit, rows.size()); count++) {
+            bytes += rows.get(count).getKey().size()
+                    + rows.get(count).getVersion().getValue().size();
+            if (bytes > bytesMax && count > 0) {
+                break;
+            }
+        }
+        return rows.subList(0, count);
+    }
+
     /** Returns a key up to and including its first delimiter behind the prefix. */
     public static Optional<ByteString> folderOf(ByteString key, KeyGrouping grouping) {
         return IntStream.range(grouping.getPrefixLength(), key.size())

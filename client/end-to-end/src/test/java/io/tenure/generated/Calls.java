@@ -55,7 +55,7 @@ final class Calls {
                             .mapToInt(call -> likeness(call.name(), name))
                             .max()
                             .orElseThrow();
-                    return ALL.stream().map(Call::name).filter(other -> likeness(other, name) == longest);
+                    return ALL.stream().map(Call::name).filter(other -> likeness(name, other) == longest);
                 })
                 .distinct()
                 .collect(Collectors.joining("|", "^(", ")$|" + FILLING));

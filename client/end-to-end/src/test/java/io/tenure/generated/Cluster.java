@@ -48,13 +48,11 @@ public final class Cluster implements AutoCloseable {
     private final Map<String, SSLContext> tls = new HashMap<>();
     private final Map<String, AutoCloseable> connections = new LinkedHashMap<>();
 
-    /** Without {@code requiresTls}, root connects in plaintext, which is how a cluster without security is used. */
-    Cluster(Path directory, int size, boolean requiresTls) throws IOException {
-        this.requiresTls = requiresTls;
+    Cluster(Path directory, Setup setup) throws IOException {
         this.directory = directory;
-        this.size = size;
-        String settings = (size == 1 ? "" : STEADY) + "limits: {connectionsMax: 100, valueBytesMax: "
-                + SIZES.valueBytesMax() + "}";
+        size = setup.nodes();
+        requiresTls = setup.requiresTls();
+        String settings = (size == 1 ? "" : STEADY) + setup.settings();
         String redis = "timeoutMillis: 60000, scriptMillisMax: 60000, databases: "
                 + (size == 1 ? "{1: a/, 2: b/}" : "{0: a/, 2: b/}");
         nodes = new SecuredCluster(

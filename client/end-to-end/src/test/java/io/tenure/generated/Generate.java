@@ -157,7 +157,9 @@ public final class Generate {
                     Sequence.shrink(failure.get(), Duration.ofSeconds(Long.parseLong(options.get("--shrink-seconds"))));
             synchronized (Generate.class) {
                 System.out.println("These commands of seed " + seed + " fail on "
-                        + shrunk.sequence().nodes() + " node(s) with " + Cluster.SIZES + ":");
+                        + shrunk.sequence().setup().nodes() + " node(s) with " + Cluster.SIZES
+                        + " and these settings:");
+                System.out.println(shrunk.sequence().setup().settings().replaceAll("(?m)^", "    "));
                 shrunk.commands().forEach(System.out::println);
                 shrunk.cause().printStackTrace(System.out);
             }

@@ -45,6 +45,7 @@ public final class Run {
     }
 
     private final Cluster cluster;
+    private final List<ByteString> keys;
     private final List<String> commands;
     private final Set<String> succeeded;
     private final List<Watcher> watchers = new ArrayList<>();
@@ -61,8 +62,9 @@ public final class Run {
     private long ringStart;
     private boolean haveNodesRestarted;
 
-    Run(Cluster cluster, List<String> commands, Set<String> succeeded) throws IOException {
+    Run(Cluster cluster, List<ByteString> keys, List<String> commands, Set<String> succeeded) throws IOException {
         this.cluster = cluster;
+        this.keys = keys;
         this.commands = commands;
         this.succeeded = succeeded;
         for (User user : Arguments.USERS) {
@@ -77,10 +79,10 @@ public final class Run {
         RandomGenerator random = new SplittableRandom(seed);
         User user = model.users()
                 .get(Arguments.USERS
-                        .get(List.of(0, 0, 0, 0, 1, 1, 2, 2, 3).get(random.nextInt(9)))
+                        .get(List.of(0, 0, 0, 0, 0, 0, 1, 1, 2, 2, 3, 4).get(random.nextInt(12)))
                         .name());
         node = random.nextInt(3) % cluster.size();
-        draw = new Arguments(random, model, present, Cluster.SIZES, user);
+        draw = new Arguments(random, model, present, Cluster.SIZES, user, keys);
         draw = draw.oneIn(3) ? draw.repetitive() : draw;
         stepNanos = System.nanoTime();
         nowMillis = cluster.sdk(User.ROOT)
@@ -135,7 +137,7 @@ public final class Run {
     /** Goes on with this step as another user, whose draws see the state of the last {@link #settle}. */
     public void actAs(User other) {
         draw = new Arguments(
-                draw.random(), model, present, Cluster.SIZES, model.users().get(other.name()));
+                draw.random(), model, present, Cluster.SIZES, model.users().get(other.name()), keys);
         commands.add("# as " + other.name());
     }
 
@@ -180,9 +182,9 @@ public final class Run {
     }
 
     /** Returns by how much a time in a response about these keys may differ from the model's. */
-    public long slackMillis(List<ByteString> keys) {
+    public long slackMillis(List<ByteString> named) {
         boolean isExact =
-                keys.stream().allMatch(key -> model.version(key, present).getDeadlineMillis() >= 0);
+                named.stream().allMatch(key -> model.version(key, present).getDeadlineMillis() >= 0);
         return isExact ? 50 + 2 * (System.nanoTime() - stepNanos) / 1_000_000 : TOLERANCE_MILLIS;
     }
 

@@ -17,10 +17,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** The steps of one seed. Each has its own seed for its arguments, so any of them can be left out. */
-record Sequence(int nodes, boolean requiresTls, List<Drawn> steps) {
-    private static final int SEEDS_PER_LARGE_CLUSTER = 16;
-    private static final int SEEDS_PER_TLS_CLUSTER = 5;
-
+record Sequence(Setup setup, List<Drawn> steps) {
     /** A seed leaves out some calls and favors others, so that seeds reach states that an even mix would not. */
     private static final List<Integer> FACTORS = List.of(0, 0, 1, 3);
 
@@ -40,8 +37,7 @@ record Sequence(int nodes, boolean requiresTls, List<Drawn> steps) {
             }
         }
         return new Sequence(
-                (seed + 1) % SEEDS_PER_LARGE_CLUSTER == 0 ? 3 : 1,
-                (seed + 1) % SEEDS_PER_TLS_CLUSTER == 0,
+                Setup.of(seed, random),
                 Stream.generate(() -> new Drawn(weighted.get(random.nextInt(weighted.size())), random.nextLong()))
                         .limit(length)
                         .toList());
@@ -52,8 +48,8 @@ record Sequence(int nodes, boolean requiresTls, List<Drawn> steps) {
         Path directory = Files.createTempDirectory("tenure-generated-");
         List<String> commands = new ArrayList<>();
         int begun = 0;
-        try (Cluster cluster = new Cluster(directory, nodes, requiresTls)) {
-            Run run = new Run(cluster, commands, succeeded);
+        try (Cluster cluster = new Cluster(directory, setup)) {
+            Run run = new Run(cluster, setup.keys(), commands, succeeded);
             for (Drawn step : steps) {
                 begun++;
                 run.step(step.call(), step.seed());
@@ -61,7 +57,7 @@ record Sequence(int nodes, boolean requiresTls, List<Drawn> steps) {
             run.finish();
             return Optional.empty();
         } catch (Exception | AssertionError e) {
-            return Optional.of(new Failure(new Sequence(nodes, requiresTls, steps.subList(0, begun)), commands, e));
+            return Optional.of(new Failure(new Sequence(setup, steps.subList(0, begun)), commands, e));
         } finally {
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.toList().reversed()) {
@@ -75,10 +71,9 @@ record Sequence(int nodes, boolean requiresTls, List<Drawn> steps) {
     static Failure shrink(Failure failure, Duration timeMax) throws IOException {
         long startNanos = System.nanoTime();
         Failure best = failure;
-        if (failure.sequence().nodes() > 1 && timeMax.isPositive()) {
+        if (failure.sequence().setup().nodes() > 1 && timeMax.isPositive()) {
             best = new Sequence(
-                            1,
-                            failure.sequence().requiresTls(),
+                            failure.sequence().setup().onOneNode(),
                             failure.sequence().steps())
                     .failsLike(failure)
                     .orElse(failure);
@@ -89,8 +84,7 @@ record Sequence(int nodes, boolean requiresTls, List<Drawn> steps) {
                             && System.nanoTime() - startNanos < timeMax.toNanos(); ) {
                 List<Drawn> fewer = new ArrayList<>(best.sequence().steps());
                 fewer.subList(at, at + block).clear();
-                Optional<Failure> smaller =
-                        new Sequence(best.sequence().nodes(), best.sequence().requiresTls(), fewer).failsLike(best);
+                Optional<Failure> smaller = new Sequence(best.sequence().setup(), fewer).failsLike(best);
                 best = smaller.orElse(best);
                 at += smaller.isPresent() ? 0 : block;
             }

@@ -32,7 +32,7 @@ public final class SetCommand extends KeyCommand {
             index = "1",
             paramLabel = "VALUE",
             arity = "0..1",
-            description = "At most 1 MiB of UTF-8, unless the nodes allow more. It is stored exactly as given.")
+            description = "At most 1.5 MiB of UTF-8, unless the nodes allow more. It is stored exactly as given.")
     private String value;
 
     @Option(

@@ -1,6 +1,7 @@
 package io.tenure.kv.store;
 
 import io.tenure.model.request.KeyInterval;
+import io.tenure.protocol.Limits;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ public final class RangeAt {
     public static final Predicate<byte[]> EXACT = key -> false;
 
     /** A page ends with the record that reaches this size. */
-    private static final int PAGE_BYTES = 1 << 20;
+    private static final int PAGE_BYTES = Limits.orShrunk(1 << 20, 200);
 
     /** The memory of an entry of a tree, apart from the bytes of its key or change. */
     private static final int ENTRY_BYTES = 80;

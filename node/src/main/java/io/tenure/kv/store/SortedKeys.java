@@ -1,6 +1,7 @@
 package io.tenure.kv.store;
 
 import io.tenure.model.request.KeyInterval;
+import io.tenure.protocol.Limits;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
@@ -12,7 +13,7 @@ import java.util.List;
  */
 public final class SortedKeys {
     /** The most keys that a reader copies at once, because the applier waits meanwhile. */
-    public static final int PAGE_KEYS_MAX = 1000;
+    public static final int PAGE_KEYS_MAX = Limits.orShrunk(1000, 4);
 
     private final Object lock;
     private KeyTree all = new KeyTree();

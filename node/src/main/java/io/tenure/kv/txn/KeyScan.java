@@ -3,6 +3,7 @@ package io.tenure.kv.txn;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.protocol.HiddenKeys;
+import io.tenure.protocol.Limits;
 import io.tenure.stage.TurnBudget;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.Queue;
  * hidden key. It can pause between turns, as long as no entry that changes keys is appended.
  */
 final class KeyScan {
-    private static final int PAGE_KEYS = 128;
+    private static final int PAGE_KEYS = Limits.orShrunk(128, 2);
 
     /** Finding a key takes about as long as encoding this many bytes. */
     private static final int KEY_WORK_BYTES = 256;

@@ -3,6 +3,7 @@ package io.tenure.kv.watch;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.model.StoreReader;
 import io.tenure.model.request.KeyInterval;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.WatchReply;
@@ -20,7 +21,7 @@ import java.util.function.IntUnaryOperator;
 /** The key changes of a range of committed entries, parsed once for all watchers. */
 final class ChangeWindow {
     /** Limits a response, unless the changes of a single entry are larger. */
-    private static final int ANSWER_BYTES_MAX = 256 << 10;
+    private static final int ANSWER_BYTES_MAX = Limits.orShrunk(256 << 10, 300);
 
     private static final int OVERHEAD_BYTES = 100;
 

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 
 /** Collects one page of changes. It reads the log backwards in short windows, and can stop after any of them. */
 final class ChangeSearch {
-    private static final int WINDOW_ENTRIES_MAX = 1024;
+    private static final int WINDOW_ENTRIES_MAX = Limits.orShrunk(1024, 16);
 
     /** A change in the range. {@code change} is null if the request omits its kind. */
     private record Found(long revision, PastChange.Builder change) {}

@@ -32,7 +32,8 @@ public record Arguments(
             User.ROOT,
             new User("alice", List.of(), List.of("a/")),
             new User("bob", List.of("a/"), List.of("a/b/", "b/")),
-            new User("carol", List.of("a"), List.of()));
+            new User("carol", List.of("a"), List.of()),
+            new User("dave", List.of(""), List.of("c", "a/b")));
     public static final List<ByteString> KEYS = Stream.concat(
                     Stream.of("a/", "a/1", "a/b", "a/b/1", "a/b/2", "a/b/\u00e4", "a/c", "a0", "b/1", "b/x y\n", "c")
                             .map(ByteString::copyFromUtf8),
@@ -53,13 +54,19 @@ public record Arguments(
             "-0.25",
             "9223372036854775807",
             "9223372036854775806",
-            "-9223372036854775808");
+            "-9223372036854775808",
+            "-9223372036854775807",
+            "9223372036854775808",
+            "-",
+            " 1");
     private static final List<ByteString> OTHER_VALUES = List.of(
             ByteString.EMPTY,
             Store.ZERO_BYTE,
             text("v"),
             text("a b\n\\\""),
             text("\u00e4"),
+            text("\t\ud83d\ude00\r\n"),
+            text("@v"),
             ByteString.fromHex("ff20c3"));
 
     public Arguments(RandomGenerator random, Store store, long present, Sizes sizes, User user) {
@@ -178,7 +185,7 @@ public record Arguments(
         List<ByteString> bounds = Stream.of(key(), key()).sorted(Store.ORDER).toList();
         return switch (random.nextInt(8)) {
             case 0 -> Scans.only(key());
-            case 1 -> Scans.from(key());
+            case 1 -> oneIn(2) ? Scans.from(key()) : Scans.prefix(key());
             case 2, 3 -> Scans.between(bounds.getFirst(), bounds.getLast());
             default -> Scans.prefix(text(prefix()));
         };

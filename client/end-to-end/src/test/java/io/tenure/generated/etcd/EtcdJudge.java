@@ -8,6 +8,7 @@ import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveResponse;
 import io.tenure.api.etcd.proto.PutRequest;
+import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.generated.Cluster;
 import io.tenure.generated.Run;
@@ -47,6 +48,16 @@ public final class EtcdJudge {
         assertThat(isAllowed || actual.isError())
                 .as("the user has the rights for %s", actual)
                 .isTrue();
+        if (actual.error().endsWith("request timed out")
+                && Differences.all(request, RangeRequest.class)
+                        .anyMatch(range -> range.getRevision() > 0 && range.getRevision() < before)) {
+            // The Txn's own changes have pushed a revision that it reads out of the ring.
+            assertThat(exact.effect().keys())
+                    .as("the changes behind %s", actual)
+                    .isNotEmpty();
+            run.expect(exact.effect());
+            return;
+        }
         long newest = run.newest();
         EtcdEvaluation matching = candidates(run, request, before)
                 .filter(each -> run.access().visible(each.reply()).comparable().equals(actual.comparable()))

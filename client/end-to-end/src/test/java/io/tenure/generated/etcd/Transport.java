@@ -136,7 +136,9 @@ enum Transport {
                 9,
                 "400 FAILED_PRECONDITION",
                 11,
-                "400 OUT_OF_RANGE");
+                "400 OUT_OF_RANGE",
+                14,
+                "503 UNAVAILABLE");
 
         private final JsonClient client;
         private final Rpc<Q, ? extends Message> rpc;

@@ -68,6 +68,8 @@ public final class KvCommand {
                         .mapToObj(unit -> switch (unit) {
                             case '\\' -> "\\\\";
                             case '\n' -> "\\n";
+                            case '\t' -> "\\t";
+                            case '\r' -> "\\r";
                             default ->
                                 unit < ' ' || (!isUtf8 && unit > '~')
                                         ? "\\x%02x".formatted(unit)

@@ -99,6 +99,7 @@ public final class KvTransfers {
                 .toList();
         List<KeyState> files = keys.stream()
                 .filter(key -> key.getKey().isValidUtf8()
+                        && !key.getKey().toStringUtf8().contains("\0")
                         && key.getKey().size() > prefix.length()
                         && keys.stream()
                                 .noneMatch(other ->

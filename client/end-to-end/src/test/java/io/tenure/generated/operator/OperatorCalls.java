@@ -6,6 +6,7 @@ import io.tenure.generated.Call;
 import io.tenure.generated.Run;
 import io.tenure.generated.kv.KvCommand;
 import io.tenure.generated.sdk.Grounds;
+import io.tenure.generated.sdk.SdkWatch;
 import io.tenure.reference.User;
 import io.tenure.reference.random.Arguments;
 import io.tenure.server.SecuredCluster;
@@ -73,10 +74,13 @@ public final class OperatorCalls {
         run.succeeded("tenure restore");
     }
 
-    private static void purge(Run run) {
+    private static void purge(Run run) throws Exception {
+        Runnable checkWatch = run.user().equals(User.ROOT) ? SdkWatch.fallBehind(run) : () -> {};
+        run.settle();
         KvCommand command = new KvCommand(run, "purge-history").flag("--yes", true);
         if (command.run(NONE.orDenied(!run.user().equals(User.ROOT)))) {
             command.require(0);
+            checkWatch.run();
             run.disconnect();
             run.forgetRing();
             run.forgetHistory();

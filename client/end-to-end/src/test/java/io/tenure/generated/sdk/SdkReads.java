@@ -2,12 +2,15 @@ package io.tenure.generated.sdk;
 
 import static io.tenure.reference.random.Arguments.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.KeyChange;
 import io.tenure.client.KeyEntry;
-import io.tenure.client.KeyHistory;
+import io.tenure.client.KeyRange;
 import io.tenure.client.PastPage;
+import io.tenure.client.PastView;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.Scan;
@@ -17,12 +20,14 @@ import io.tenure.generated.Call;
 import io.tenure.generated.Cluster;
 import io.tenure.generated.Commits;
 import io.tenure.generated.Run;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.PastChange;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.reference.Scans;
+import io.tenure.reference.User;
 import io.tenure.reference.random.Arguments;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -79,6 +85,7 @@ public final class SdkReads {
                                     run -> scanPast(
                                             run, run.draw().span(), run.draw().revision())),
                             new Call("sdk at one key", 2, SdkReads::readPast),
+                            new Call("sdk at a time", 1, SdkReads::readAtTime),
                             new Call("sdk history", 8, SdkReads::history)))
             .flatMap(calls -> calls)
             .toList();
@@ -95,9 +102,12 @@ public final class SdkReads {
         }
 
         Scan scan(Run run) {
-            Scan scan = Scan.of(new Typed(run.draw()).of(span)).withLimit(limit).withReadOptions(mode);
-            scan = isReverse ? scan.reversed() : scan;
-            return isKeysOnly ? scan.keysOnly() : scan;
+            List<UnaryOperator<Scan>> options = new ArrayList<>(List.of(
+                    scan -> scan.withLimit(limit),
+                    scan -> scan.withReadOptions(mode),
+                    scan -> isReverse ? scan.reversed() : scan,
+                    scan -> isKeysOnly ? scan.keysOnly() : scan));
+            return new Typed(run.draw()).inAnyOrder(Scan.of(new Typed(run.draw()).of(span)), options);
         }
 
         List<KeyState> keys(Run run, long revision) {
@@ -228,6 +238,7 @@ public final class SdkReads {
                                 ByteString.copyFrom(key.valueBytes()),
                                 key.revision(),
                                 key.hasTimeToLive(),
+                                key.isKept(),
                                 key.lease().orElse(0)))))
                 .containsExactlyElementsOf(expected.stream()
                         .map(key -> Form.describe(List.of(
@@ -235,6 +246,7 @@ public final class SdkReads {
                                 key.getVersion().getValue(),
                                 key.getVersion().getRevision(),
                                 key.getVersion().getDeadlineMillis() != 0,
+                                key.getVersion().getDeadlineMillis() < 0,
                                 key.getVersion().getLease())))
                         .toList());
     }
@@ -249,11 +261,14 @@ public final class SdkReads {
                 c -> c.scan(query.scan(run)),
                 c -> c.scanAsync(query.scan(run)),
                 page -> {
-                    compare(page.entries(), keys.stream().limit(query.limit()).toList());
+                    compare(page.entries(), Scans.firstPage(keys, query.limit(), Limits.PAGE_BYTES_MAX));
                     assertThat(page.count()).isEqualTo(keys.size());
                     assertThat(page.next().isPresent())
                             .as("more follows")
-                            .isEqualTo(query.limit() > 0 && keys.size() > query.limit());
+                            .isEqualTo(query.limit() > 0
+                                    && keys.size() > page.entries().size());
+                    assertThat(page.position().hasReached(SdkWatch.position(run.present())))
+                            .isTrue();
                     assertThat(page.index()).isBetween(run.present(), run.newest());
                 });
     }
@@ -344,13 +359,43 @@ public final class SdkReads {
     private static void readPast(Run run) {
         ByteString key = run.draw().key();
         long revision = run.draw().revision();
+        Grounds grounds = Grounds.ofPast(run, Scans.only(key), revision);
+        if (grounds.isGone() && !grounds.isDenied() && !grounds.isInvalid()) {
+            long later = catchThrowableOfType(
+                            HistoryUnavailableException.class,
+                            () -> run.sdk().at(revision).readBytes(key.toByteArray()))
+                    .laterRevision()
+                    .orElseThrow();
+            assertThat(later).as("the next readable revision").isGreaterThan(revision);
+            SdkTransactions.compare(
+                    run.sdk().at(later).readBytes(key.toByteArray()),
+                    run.model().version(key, later));
+        }
         Form.say(run, "sdk at(" + revision + ").readBytes", key);
-        Grounds.ofPast(run, Scans.only(key), revision)
-                .judge(
-                        run,
-                        "sdk at",
-                        () -> run.sdk().at(revision).readBytes(key.toByteArray()),
-                        found -> SdkTransactions.compare(found, run.model().version(key, revision)));
+        grounds.judge(
+                run,
+                "sdk at",
+                () -> run.sdk().at(revision).readBytes(key.toByteArray()),
+                found -> SdkTransactions.compare(found, run.model().version(key, revision)));
+    }
+
+    /** The state at the time that the history gives for a change has that change. */
+    private static void readAtTime(Run run) {
+        run.actAs(User.ROOT);
+        String key = likelyKey(run.draw());
+        if (Grounds.ofKeys(run, List.of(text(key))).refuse()) {
+            return;
+        }
+        run.sdk().history(KeyRange.key(key)).after(run.ringStart()).stream()
+                .findFirst()
+                .ifPresent(change -> change.time().ifPresent(time -> {
+                    Form.say(run, "sdk at(" + time + ").readBytes", text(key));
+                    PastView view = run.sdk().at(time);
+                    assertThat(view.revision()).isBetween(change.revision(), run.newest());
+                    assertThat(view.time().orElseThrow()).isBeforeOrEqualTo(time);
+                    SdkTransactions.compare(
+                            view.readBytes(text(key).toByteArray()), run.draw().version(text(key)));
+                }));
     }
 
     private static void history(Run run) {
@@ -380,10 +425,13 @@ public final class SdkReads {
                         run,
                         "sdk history",
                         () -> {
-                            KeyHistory history =
-                                    run.sdk().history(new Typed(draw).of(span)).withValueBytesMax(valueBytesMax);
-                            history = hasAfter ? history.after(after) : history;
-                            return (hasUntil ? history.until(until) : history)
+                            Typed typed = new Typed(draw);
+                            return typed.inAnyOrder(
+                                            run.sdk().history(typed.of(span)),
+                                            new ArrayList<>(List.of(
+                                                    each -> each.withValueBytesMax(valueBytesMax),
+                                                    each -> hasAfter ? each.after(after) : each,
+                                                    each -> hasUntil ? each.until(until) : each)))
                                     .pagesWithout(Set.of(unwanted), omitted::addAndGet)
                                     .flatMap(page -> page.changes().stream())
                                     .toList();

@@ -21,11 +21,13 @@ import io.tenure.generated.Call;
 import io.tenure.generated.Run;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.reference.Effect;
 import io.tenure.reference.Scans;
+import io.tenure.reference.User;
 import io.tenure.transport.Await;
 import java.time.Duration;
 import java.util.List;
@@ -98,6 +100,7 @@ public final class SdkRecipes {
                         c -> c.deleteAsync(other, held.guard()));
         held.close();
         run.expect(release(key, token));
+        assertThat(held.ended()).succeedsWithin(Await.TIMEOUT);
         assertThat(held.isHeld()).isFalse();
         run.succeeded("sdk HeldKey.close");
     }
@@ -131,6 +134,14 @@ public final class SdkRecipes {
             Await.until("the second one waits", () -> run.sdk().scan(waiters).count() == 1);
             KeyEntry place = run.sdk().scan(waiters).entries().getFirst();
             run.expect(claim(text(place.key()), ByteString.EMPTY));
+            String prefix = run.user().equals(User.ROOT) ? "" : key;
+            try (CachedView view = new CachedView(run.sdk(), prefix)) {
+                assertThat(view.snapshot().values())
+                        .doesNotContainKey(place.key())
+                        .containsEntry(key, "first");
+            }
+            assertThat(new FencedLock(keepAlive, key, "late").acquire(Duration.ZERO))
+                    .isEmpty();
             first.close();
             HeldKey held = second.get().orElseThrow();
             Await.until("the queue is empty", () -> run.sdk().scan(waiters).count() == 0);
@@ -210,6 +221,9 @@ public final class SdkRecipes {
         Run.Verdict verdict = run.evaluate(add);
         Counter counter = new Counter(run.sdk(), key);
         Form.say(run, "sdk Counter.add", text(key), amount);
+        if (!verdict.isRefused() && verdict.reply().getHeld()) {
+            assertThat(counter.get()).isEqualTo(verdict.reply().getSteps(0).getNumber() - amount);
+        }
         if (!verdict.isRefused() && !verdict.reply().getHeld()) {
             assertThatThrownBy(() -> counter.add(amount)).isInstanceOf(IllegalStateException.class);
         } else if (Grounds.of(verdict)
@@ -232,18 +246,19 @@ public final class SdkRecipes {
         Grounds.ofSpan(run, span)
                 .judge(run, "sdk CachedView.snapshot", () -> new CachedView(run.sdk(), prefix, heard::addAll), view -> {
                     try (view) {
-                        assertThat(view.snapshot().values()).isEqualTo(texts(run, prefix));
+                        CachedView.Snapshot listed = view.snapshot();
+                        Map<String, String> atFirst = texts(run, prefix);
                         SdkWrites.execute(run, new Typed(run.draw()).drawPlain().clearConditions());
                         for (String key : new TreeMap<>(texts(run, prefix)).keySet()) {
                             SdkWrites.execute(
                                     run, only(Typed.set(text(key), run.draw().value())));
                         }
-                        int due = SdkWatch.changes(run, span, run.present(), run.newest())
-                                .size();
-                        Await.until("the listener has all changes", () -> heard.size() >= due);
+                        List<KeyState> due = SdkWatch.changes(run, span, run.present(), run.newest());
+                        Await.until("the listener has all changes", () -> heard.size() >= due.size());
                         Map<String, String> expected = texts(run, prefix);
-                        assertThat(heard).hasSize(due);
+                        SdkWatch.compare(heard, due);
                         assertThat(view.snapshot().values()).isEqualTo(expected);
+                        assertThat(listed.values()).as("an earlier snapshot").isEqualTo(atFirst);
                         String key = run.draw().textKey();
                         assertThat(view.get(key)).isEqualTo(Optional.ofNullable(expected.get(key)));
                         run.succeeded("sdk CachedView.get");

@@ -78,6 +78,7 @@ public final class SdkTransactions {
             compare(result.conflict().orElseThrow().found(), expected.getFailedKey());
             return verdict;
         } else if (result.changed()) {
+            assertThat(result.revision()).as("the revision").isEqualTo(run.lastRevision());
             assertThat(result.index()).as("the index").isBetween(run.lastRevision(), run.newest());
         }
         for (int i = 0; i < expected.getStepsCount(); i++) {
@@ -117,10 +118,10 @@ public final class SdkTransactions {
     }
 
     /** Keeps most keys in existence, with as large a transaction as possible, whose changes are of mixed kinds. */
-    private static void fill(Run run) {
+    static void fill(Run run) {
         run.actAs(User.ROOT);
         Arguments draw = run.draw();
-        List<ByteString> keys = new ArrayList<>(Arguments.KEYS);
+        List<ByteString> keys = new ArrayList<>(draw.allKeys());
         Collections.shuffle(keys, draw.random());
         TransactionRequest.Builder txn = TransactionRequest.newBuilder();
         for (ByteString key : keys.subList(0, draw.sizes().changedKeysMax())) {

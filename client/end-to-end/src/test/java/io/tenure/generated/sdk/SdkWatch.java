@@ -16,8 +16,12 @@ import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.PastChange;
 import io.tenure.reference.Scans;
+import io.tenure.reference.random.Arguments;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** One watch of the SDK. It is read only while changes are due, because an empty result takes a second. */
 public final class SdkWatch implements Run.Watcher {
@@ -50,6 +54,42 @@ public final class SdkWatch implements Run.Watcher {
                 .toList();
     }
 
+    static WatchPosition position(long revision) {
+        return WatchPosition.parse(PositionToken.of(revision, 0));
+    }
+
+    /** Starts a watch that misses some writes. After a purge, the result checks that it lists the differences. */
+    public static Runnable fallBehind(Run run) {
+        KeySpan span = Scans.prefix(Arguments.text(run.draw().prefix()));
+        SdkWatch watch = new SdkWatch(run, span).open(true, 0);
+        Form.say(run, "sdk listAndWatch", span);
+        Map<ByteString, Long> known = revisions(run, span, run.present());
+        IntStream.range(0, 2).forEach(_ -> SdkTransactions.fill(run));
+        long written = run.newest();
+        return () -> {
+            while (!watch.watch.position().hasReached(position(written))) {
+                Changes batch = watch.next();
+                assertThat(batch.startsOver())
+                        .as("a watch that remembers its keys starts over")
+                        .isFalse();
+                for (KeyEntry entry : batch.entries()) {
+                    Long revision = entry.isDeleted() ? null : entry.revision();
+                    ByteString key = ByteString.copyFrom(entry.keyBytes());
+                    assertThat(known.get(key)).as("%s is a difference", entry).isNotEqualTo(revision);
+                    known.compute(key, (_, _) -> revision);
+                }
+            }
+            assertThat(known).isEqualTo(revisions(run, span, written));
+        };
+    }
+
+    private static Map<ByteString, Long> revisions(Run run, KeySpan span, long revision) {
+        Map<ByteString, Long> revisions = new HashMap<>();
+        Scans.all(run.model(), span, revision)
+                .forEach(key -> revisions.put(key.getKey(), key.getVersion().getRevision()));
+        return revisions;
+    }
+
     private static void start(Run run, boolean lists) {
         KeySpan span = run.draw().span();
         long after = run.draw().oneIn(3) ? run.present() : Math.min(run.draw().revision(), run.present());
@@ -72,7 +112,7 @@ public final class SdkWatch implements Run.Watcher {
                 || changes(run, span, after, run.present()).isEmpty()) {
             watch = client.watch(range);
         } else {
-            watch = client.watch(range, WatchPosition.parse(PositionToken.of(after, 0)));
+            watch = client.watch(range, position(after));
             seen = after;
             catchUp(run.present());
         }
@@ -107,9 +147,7 @@ public final class SdkWatch implements Run.Watcher {
             return;
         }
         List<KeyEntry> found = new ArrayList<>(batch.entries());
-        while (!watch.position()
-                .hasReached(WatchPosition.parse(
-                        PositionToken.of(due.getLast().getVersion().getRevision(), 0)))) {
+        while (!watch.position().hasReached(position(due.getLast().getVersion().getRevision()))) {
             batch = next();
             found.addAll(batch.entries());
         }
@@ -127,7 +165,7 @@ public final class SdkWatch implements Run.Watcher {
         }
     }
 
-    private void compare(List<KeyEntry> actual, List<KeyState> expected) {
+    static void compare(List<KeyEntry> actual, List<KeyState> expected) {
         assertThat(actual.stream()
                         .map(key -> Form.describe(List.of(
                                 ByteString.copyFrom(key.keyBytes()),
@@ -135,7 +173,7 @@ public final class SdkWatch implements Run.Watcher {
                                 key.revision(),
                                 key.isDeleted(),
                                 key.isExpired()))))
-                .as("the watch of %s after %d", range, seen)
+                .as("the changes of a watch")
                 .containsExactlyElementsOf(expected.stream()
                         .map(key -> Form.describe(List.of(
                                 key.getKey(),

@@ -24,7 +24,6 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.reference.Scans;
-import io.tenure.reference.random.Arguments;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -145,25 +144,31 @@ public final class SdkWrites {
 
     private static void executeUnlessWritten(Form form) {
         Typed typed = new Typed(form.draw());
-        KeySpan span = Scans.prefix(text(form.draw().prefix()));
-        long revision = Scans.all(form.run().model(), span, form.run().present()).stream()
+        List<KeySpan> spans = Stream.generate(() -> form.draw().oneIn(2)
+                        ? Scans.prefix(text(form.draw().prefix()))
+                        : form.draw().span())
+                .limit(form.draw().oneIn(2) ? 1 : 2)
+                .toList();
+        long revision = Scans.all(
+                                form.run().model(),
+                                form.draw().pick(spans),
+                                form.run().present())
+                        .stream()
                         .mapToLong(key -> key.getVersion().getRevision())
                         .max()
                         .orElse(1)
                 + form.draw().around(0);
         TransactionRequest.Builder meaning = typed.drawAny();
-        Transaction guarded = typed.of(meaning).unlessWrittenAfter(revision, List.of(typed.of(span)));
-        Comparison.Builder isOlder = Comparison.newBuilder()
+        Transaction guarded = typed.of(meaning)
+                .unlessWrittenAfter(revision, spans.stream().map(typed::of).toList());
+        KeyStep.Builder test = meaning.addStepsBuilder().setKind(StepKind.IF).setElseCount(1);
+        spans.forEach(span -> test.addConditionsBuilder()
+                .setKey(span.getStart())
+                .getComparisonBuilder()
                 .setField(Comparison.Field.REVISION)
                 .setOperator(Comparison.Operator.LESS)
                 .setNumber(revision + 1)
-                .setEnd(Typed.deleting(span).getSteps(0).getEnd());
-        meaning.addStepsBuilder()
-                .setKind(StepKind.IF)
-                .setElseCount(1)
-                .addConditionsBuilder()
-                .setKey(span.getStart())
-                .setComparison(isOlder);
+                .setEnd(Typed.deleting(span).getSteps(0).getEnd()));
         meaning.addStepsBuilder().setKind(StepKind.FAIL);
         form.write(meaning, c -> c.execute(guarded), c -> c.executeAsync(guarded));
     }
@@ -258,7 +263,7 @@ public final class SdkWrites {
         boolean fills = run.draw().oneIn(2);
         KeySpan span =
                 fills ? Scans.prefix(text(run.draw().prefix())) : run.draw().span();
-        for (ByteString key : Arguments.KEYS) {
+        for (ByteString key : run.draw().allKeys()) {
             if (fills && Scans.contains(span, key) && !run.draw().version(key).hasValue()) {
                 execute(run, only(Typed.set(key, run.draw().value())));
             }

@@ -15,9 +15,12 @@ import io.tenure.reference.Differences;
 import io.tenure.reference.Scans;
 import io.tenure.reference.random.Arguments;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Draws what the SDK's public types can express, and builds it with them, from text or from bytes. */
 public record Typed(Arguments draw) {
@@ -87,6 +90,9 @@ public record Typed(Arguments draw) {
                 case 1 -> step.addConditions(exists(step.getKey(), true).setDeadlineMillis(deadline));
                 default -> step.setKeeps(step.hasMillisFromNow() && draw.oneIn(2));
             }
+            if (step.getConditionsCount() > 0 && draw.oneIn(2)) {
+                step.addConditions(drawCondition(draw.key()));
+            }
             if (step.getKind() == StepKind.SET && draw.oneIn(2)) {
                 var _ = draw.oneIn(2) ? step.setMillisLater(0) : step.setMillisFromNow(draw.ttlMillis());
             }
@@ -95,8 +101,14 @@ public record Typed(Arguments draw) {
     }
 
     Transaction of(TransactionRequest.Builder txn) {
-        return Transaction.when(txn.getConditionsList().stream().map(this::of).toList())
-                .then(txn.getStepsList().stream().map(this::of).toList());
+        List<Condition> conditions =
+                txn.getConditionsList().stream().map(this::of).toList();
+        List<Step> steps = txn.getStepsList().stream().map(this::of).toList();
+        int split = draw.random().nextInt(steps.size() + 1);
+        return (conditions.isEmpty() && split > 0
+                        ? Transaction.of(steps.subList(0, split))
+                        : Transaction.when(conditions).then(steps.subList(0, split)))
+                .then(steps.subList(split, steps.size()));
     }
 
     Condition of(KeyCondition condition) {
@@ -128,10 +140,7 @@ public record Typed(Arguments draw) {
             case DELETE -> from(key, Step::delete, Step::delete);
             case ADD -> from(key, text -> Step.add(text, wire.getAmount()), bytes -> Step.add(bytes, wire.getAmount()));
             case APPEND -> from(key, wire.getValue(), Step::append, Step::append);
-            case SET -> {
-                Step set = from(key, wire.getValue(), Step::set, Step::set);
-                yield wire.hasMillisLater() ? set.keepingTimeToLive() : ttl.isZero() ? set : set.expiringIn(ttl);
-            }
+            case SET -> from(key, wire.getValue(), Step::set, Step::set);
             default ->
                 ttl.isZero()
                         ? from(key, Step::persist, Step::persist)
@@ -139,8 +148,25 @@ public record Typed(Arguments draw) {
                                 ? from(key, text -> Step.keepAlive(text, ttl), bytes -> Step.keepAlive(bytes, ttl))
                                 : from(key, text -> Step.expire(text, ttl), bytes -> Step.expire(bytes, ttl));
         };
-        step = wire.getConditionsCount() == 0 ? step : step.onlyIf(of(wire.getConditions(0)));
-        return wire.getReturnPrevious() && wire.getKind() != StepKind.GET ? step.returningPrevious() : step;
+        List<UnaryOperator<Step>> options = new ArrayList<>();
+        wire.getConditionsList().forEach(condition -> options.add(each -> each.onlyIf(of(condition))));
+        if (wire.getReturnPrevious() && wire.getKind() != StepKind.GET) {
+            options.add(Step::returningPrevious);
+        }
+        if (wire.getKind() == StepKind.SET && (wire.hasMillisLater() || !ttl.isZero())) {
+            options.add(each -> ttl.isZero() ? each.keepingTimeToLive() : each.expiringIn(ttl));
+        }
+        return inAnyOrder(step, options);
+    }
+
+    /** Applies the options of an immutable builder, each of which must keep those before it. */
+    <T> T inAnyOrder(T plain, List<UnaryOperator<T>> options) {
+        Collections.shuffle(options, draw.random());
+        T built = plain;
+        for (UnaryOperator<T> option : options) {
+            built = option.apply(built);
+        }
+        return built;
     }
 
     KeyRange of(KeySpan span) {
