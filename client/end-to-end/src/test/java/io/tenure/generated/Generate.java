@@ -73,6 +73,8 @@ public final class Generate {
                 "-ea",
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
+                // On two cores, the optimizing compiler costs more than it saves in the first minutes.
+                "-XX:TieredStopAtLevel=1",
                 // Key stores in memory need no slow hash of their password.
                 "-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",

@@ -25,7 +25,9 @@ import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Generated transactions through {@code execute}, also with the steps that only the ports of a node build. */
@@ -34,6 +36,7 @@ public final class SdkTransactions {
             new Call("sdk execute", 25, run -> execute(run, new RandomTransactions(run.draw()).next())),
             new Call("sdk execute on one key", 20, run -> execute(run, new RandomTransactions(run.draw()).onOneKey())),
             new Call("sdk execute fill", 15, SdkTransactions::fill),
+            new Call("sdk executeAsync together", 8, SdkTransactions::together),
             new Call("sdk execute expiry", 1, SdkTransactions::expire));
 
     private SdkTransactions() {}
@@ -132,6 +135,42 @@ public final class SdkTransactions {
             txn.addSteps(kind != StepKind.DELETE && draw.oneIn(3) ? step.setMillisFromNow(draw.ttlMillis()) : step);
         }
         SdkWrites.execute(run, txn);
+    }
+
+    /** The leader evaluates writes that are in flight together against entries that it has not applied yet. */
+    private static void together(Run run) {
+        record Sent(String name, TransactionRequest meaning, CompletableFuture<WriteResult> result) {}
+        Typed typed = new Typed(run.draw().repetitive());
+        List<Supplier<Sent>> writes = new ArrayList<>();
+        for (int i = 1; i <= 4; i++) {
+            boolean isPlain = run.draw().oneIn(3);
+            String key = typed.draw().textKey();
+            TransactionRequest.Builder meaning =
+                    isPlain ? Typed.only(Typed.set(Arguments.text(key), Arguments.text("" + i))) : typed.drawAny();
+            // Whether the same TTL changes a key again would depend on the real time.
+            for (KeyStep.Builder step : meaning.getStepsBuilderList()) {
+                if (step.hasMillisFromNow()) {
+                    step.setMillisFromNow(
+                            step.getMillisFromNow() + Duration.ofDays(100L * i).toMillis());
+                }
+            }
+            String value = "" + i;
+            Transaction transaction = typed.of(meaning);
+            String name = isPlain ? "sdk setAsync" : "sdk executeAsync";
+            Form.say(run, name, meaning.build());
+            writes.add(() -> new Sent(
+                    name,
+                    meaning.build(),
+                    isPlain ? run.sdk().setAsync(key, value) : run.sdk().executeAsync(transaction)));
+        }
+        // Only a write that changes something says exactly which state it has seen.
+        writes.stream().map(Supplier::get).toList().stream()
+                .filter(sent -> sent.result
+                        .handle((done, failure) ->
+                                done == null ? !(failure instanceof InvalidRequestException) : done.changed())
+                        .join())
+                .sorted(Comparator.comparingLong(sent -> sent.result.join().index()))
+                .forEachOrdered(sent -> check(run, sent.name, sent.meaning, sent.result::join));
     }
 
     private static void expire(Run run) throws ReflectiveOperationException {
