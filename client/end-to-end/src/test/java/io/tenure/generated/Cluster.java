@@ -122,6 +122,15 @@ public final class Cluster implements AutoCloseable {
                 tls.computeIfAbsent(user.name(), _ -> SecuredCluster.sslContext(certificate(user))), port);
     }
 
+    /** Opens a connection with TLS and without a certificate, for a user who sends a token. */
+    public Socket socketForTokens(int port) throws IOException {
+        return SecuredCluster.socket(tls.computeIfAbsent("", _ -> SecuredCluster.sslContext(noCertificate())), port);
+    }
+
+    public TlsFiles noCertificate() {
+        return new TlsFiles(nodes.root().ca(), null, null);
+    }
+
     /** Returns the connection with this name, and opens it if there is none. {@link #disconnect} closes it. */
     public <T extends AutoCloseable> T connection(String name, Class<T> type, Callable<T> open) {
         if (!connections.containsKey(name)) {

@@ -18,12 +18,14 @@ import io.tenure.reference.User;
 import io.tenure.reference.random.Arguments;
 import io.tenure.transport.Await;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -154,6 +156,15 @@ public final class Run {
     /** Names this user's connection to a port. HTTP ports close idle connections, so each minute has its own. */
     public String httpConnectionName(String port, int toNode) {
         return port + " " + user().name() + toNode + " " + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+    }
+
+    /** Returns the user's token if the next request is to log in with it, and not with a certificate. */
+    public Optional<String> drawToken() throws IOException {
+        if (user().equals(User.ROOT) || !draw.oneIn(3)) {
+            return Optional.empty();
+        }
+        say("# with the token of " + user().name());
+        return Optional.of(Files.readString(cluster.tokenFile(user())));
     }
 
     public TenureClient sdk() {

@@ -28,6 +28,12 @@ public record HttpMeaning(String route, Request request, TransactionRequest tran
             return new Request(method, target, Map.of(), ByteString.EMPTY);
         }
 
+        public Request withHeader(String name, String value) {
+            Map<String, String> more = new TreeMap<>(headers);
+            more.put(name, value);
+            return new Request(method, target, more, body);
+        }
+
         public Request with(String parameter) {
             return new Request(method, target + (target.contains("?") ? "&" : "?") + parameter, headers, body);
         }

@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
@@ -44,6 +45,10 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
             RandomHttpRequests::changeTtl,
             RandomHttpRequests::transaction,
             RandomHttpRequests::deleteRange);
+
+    /** Lists of entity tags, in which {@code $} stands for a revision. */
+    private static final List<String> TAGS =
+            List.of("*", "\"$\"", "\"$\"", "W/\"$\"", "\"a,b\", \"$\"", "\"$\" ,\"999999999\"", "\"0$\"");
 
     /** A request that selects a range. {@code span} is null if the start is behind the end. */
     public record Selection(Request request, KeySpan span, String prefix) {}
@@ -92,20 +97,24 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
         ByteString key = key();
         boolean isRaw = draw.oneIn(3);
         long tagged = revision(key);
-        String header = draw.pick(List.of("Accept", "Accept", "If-Match", "If-None-Match"));
-        boolean isAny = draw.oneIn(4);
-        Map<String, String> headers = header.equals("Accept") ? Map.of() : Map.of(header, isAny ? "*" : tag(tagged));
+        Map<String, String> headers = new TreeMap<>();
+        Stream.of("If-Match", "If-None-Match")
+                .filter(_ -> draw.oneIn(3))
+                .forEach(header -> headers.put(header, draw.pick(TAGS).replace("$", "" + tagged)));
+        // Only If-None-Match accepts a weak tag.
+        String wanted = headers.getOrDefault("If-Match", "*").replaceAll("W/.*", "");
+        String known = headers.getOrDefault("If-None-Match", "");
         Request request = new Request("GET", "/keys/" + encode(key), headers, ByteString.EMPTY);
         Wording wording = (reply, _, _) -> {
             KeyVersion found = reply.getSteps(0).getPrevious();
-            boolean matches = isAny || found.getRevision() == tagged;
+            Predicate<String> matches = tags -> tags.equals("*") || tags.contains(tag(found.getRevision()));
             if (!found.hasValue()) {
                 return absent(key);
-            } else if (header.equals("If-Match") && !matches) {
+            } else if (!matches.test(wanted)) {
                 return describe(412, null, fields(key, found, ERROR));
             }
             Object body = isRaw ? Patterns.letters(found.getValue()) : fields(key, found, Map.of());
-            boolean isKnown = header.equals("If-None-Match") && matches;
+            boolean isKnown = matches.test(known);
             return describe(isKnown ? 304 : 200, tag(found.getRevision()), isKnown ? "" : body);
         };
         return new HttpMeaning(
@@ -192,12 +201,24 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
         };
         // No key has these revisions.
         String others = hasId || draw.oneIn(2) ? "" : "\"1\", \"999999999\", ";
-        switch (draw.random().nextInt(12)) {
+        switch (draw.random().nextInt(16)) {
             case 0 -> add.apply("If-Match: *").setPresent(true);
             case 1 -> add.apply("If-None-Match: *").setPresent(false);
             case 2, 3 -> add.apply("If-Match: " + others + tag(revision)).setRevision(revision);
             case 4 -> add.apply("If-Match: " + revision).setRevision(revision);
             case 5 -> add.apply("If-None-Match: W/" + tag(revision)).setRevisionNot(revision);
+            case 6 ->
+                add.apply("If-Match: " + (draw.oneIn(2) ? "W/" + tag(revision) : "\"x\""))
+                        .setRevision(-1);
+            case 7 -> {
+                add.apply("If-None-Match: \"a,b\", " + tag(revision)).setRevisionNot(revision);
+                add.apply("If-Match: *").setPresent(true);
+            }
+            case 8 -> {
+                long other = revision(key);
+                add.apply("If-Match: " + tag(revision)).setRevision(revision);
+                add.apply("If-None-Match: " + tag(other)).setRevisionNot(other);
+            }
             default -> {}
         }
         boolean needsKey = hasId && route.equals("TTL") && !headers.isEmpty();
@@ -256,10 +277,10 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
     public HttpMeaning transaction() {
         TransactionRequest.Builder txn = TransactionRequest.newBuilder();
         int countMax = Math.min(draw.sizes().pageKeysMax(), 8);
-        List<Object> conditions = Stream.<Object>generate(() -> condition(txn.addConditionsBuilder()))
+        List<Object> conditions = Stream.<Object>generate(() -> respelled(condition(txn.addConditionsBuilder())))
                 .limit(draw.oneIn(2) ? 0 : draw.oneIn(2) ? 1 : draw.count(countMax))
                 .toList();
-        List<Object> steps = Stream.<Object>generate(() -> operation(txn.addStepsBuilder()))
+        List<Object> steps = Stream.<Object>generate(() -> respelled(operation(txn.addStepsBuilder())))
                 .limit(draw.oneIn(12) ? 0 : draw.count(countMax))
                 .toList();
         int count = Math.max(conditions.size(), steps.size());
@@ -274,6 +295,21 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
                 isValid ? txn.build() : null,
                 (reply, revision, nowMillis) ->
                         reply.getHeld() ? done(txn.build(), reply, revision, nowMillis) : conflict(txn.build(), reply));
+    }
+
+    /** Writes some texts in Base64, and some whole numbers as floats. */
+    private Map<String, Object> respelled(Map<String, Object> json) {
+        Map<String, Object> result = new TreeMap<>();
+        json.forEach((name, value) -> {
+            if (value instanceof String text && name.matches("key|value") && draw.oneIn(5)) {
+                result.put(name + "Base64", Arguments.text(text).toByteArray());
+            } else if (value instanceof Long number && Math.abs((double) number) < 0x1p53 && draw.oneIn(5)) {
+                result.put(name, number.doubleValue());
+            } else {
+                result.put(name, value);
+            }
+        });
+        return result;
     }
 
     private Map<String, Object> condition(KeyCondition.Builder condition) {
@@ -309,6 +345,10 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
             json.put("amount", step.setAmount(draw.amount()).getAmount());
         } else if (name.equals("expire") || (kind == StepKind.SET && draw.oneIn(3))) {
             json.put("ttlMillis", ttl(step));
+            if (draw.oneIn(3)) {
+                // A key with so long a TTL is not kept.
+                json.put(kind == StepKind.SET ? "keepTtl" : "keep", kind != StepKind.SET && draw.oneIn(2));
+            }
         } else if (kind == StepKind.SET && draw.oneIn(2)) {
             json.put("keepTtl", (draw.oneIn(4) ? step : step.setMillisLater(0)).hasMillisLater());
         }

@@ -20,12 +20,14 @@ import java.util.stream.Stream;
  */
 public final class RandomRedisCommands {
     private static final List<String> BAD_INTEGERS = List.of("", "x", "1.5", "+1", "01", "9223372036854775808");
+    private static final List<String> DECIMALS =
+            List.of("1e1", "-25E-2", ".5", "2.", "+1", "1e+30", "1e-18", "15e-18", "0.000000000000000025", "-Inf");
 
     private final Arguments draw;
-    private final RedisCommands.Connection connection;
     private final long nowMillis;
     private final Set<Long> comparedTtls = new HashSet<>();
     private final List<ByteString> named = new ArrayList<>();
+    private RedisCommands.Connection connection;
     private boolean comparesTtl;
 
     /** {@code nowMillis} is the cluster time. */
@@ -38,6 +40,11 @@ public final class RandomRedisCommands {
     /** The stored keys that have been drawn. */
     public List<ByteString> named() {
         return named;
+    }
+
+    /** Draws the keys of later commands from this database. */
+    public void select(int database) {
+        connection = connection.in(database);
     }
 
     public List<String> next() {
@@ -58,6 +65,9 @@ public final class RandomRedisCommands {
                         .distinct()
                         .toList());
             }
+        }
+        if (options.size() == 1 && row.name().matches("SET|COPY") && !options.contains("IFEQ_known") && draw.oneIn(4)) {
+            options.add(options.getFirst());
         }
         Collections.shuffle(options, draw.random());
         comparesTtl = options.contains("GT") || options.contains("LT");
@@ -91,7 +101,7 @@ public final class RandomRedisCommands {
 
     private String wordFor(String part) {
         if (part.matches("index|offset|amount|decimal|seconds|millis|time.*") && draw.oneIn(25)) {
-            return draw.pick(part.equals("decimal") ? List.of("", "x", "1 ") : BAD_INTEGERS);
+            return draw.pick(part.equals("decimal") ? List.of("", "x", "1 ", ".", "1e") : BAD_INTEGERS);
         }
         return switch (part) {
             case "key" -> key();
@@ -109,7 +119,7 @@ public final class RandomRedisCommands {
                                 ? draw.around(draw.sizes().valueBytesMax() - 1)
                                 : draw.random().nextInt(-1, 5));
             case "amount" -> "" + draw.amount();
-            case "decimal" -> draw.decimal();
+            case "decimal" -> draw.oneIn(2) ? draw.decimal() : draw.pick(DECIMALS);
             case "database" ->
                 "" + draw.pick(connection.databases().keySet().stream().sorted().toList());
             case "seconds" -> time(0, 1000);

@@ -36,6 +36,10 @@ public final class RedisCommands {
         public ByteString stored(String key) {
             return bytes(databases.get(database) + key);
         }
+
+        public Connection in(int other) {
+            return new Connection(databases, other, sizes, wallMillis, slackMillis);
+        }
     }
 
     /**
@@ -375,7 +379,8 @@ public final class RedisCommands {
     }
 
     private RedisMeaning addDecimal() {
-        require(words.get(2).matches("-?\\d+(\\.\\d+)?"), NO_FLOAT);
+        require(!option(2).matches("[+-]?INF(INITY)?"), "<text>");
+        require(option(2).matches("[+-]?(\\d+\\.?\\d*|\\.\\d+)(E[+-]?\\d+)?"), NO_FLOAT);
         return one(
                 step(StepKind.ADD_DECIMAL).setValue(value(2)).setSkipIfNoSum(true),
                 result -> result.getSkipped() ? "-ERR " + NO_FLOAT : '"' + result.getDecimal() + '"');
@@ -412,7 +417,7 @@ public final class RedisCommands {
         int database = IntStream.range(3, words.size() - 1)
                 .filter(at -> option(at).equals("DB"))
                 .map(at -> (int) integer(at + 1))
-                .findFirst()
+                .reduce((_, last) -> last)
                 .orElse(connection.database);
         return bytes(connection.databases.get(database) + words.get(2));
     }

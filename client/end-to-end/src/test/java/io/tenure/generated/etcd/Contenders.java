@@ -111,7 +111,7 @@ final class Contenders {
                 .setLease(own.getLease());
     }
 
-    /** A call that waits either gives up, which deletes its key, or wins once root has deleted the older keys. */
+    /** A call that waits gives up, which deletes its key, or loses its key, or wins once the older keys are gone. */
     private <Q extends Message> void acquire(
             Rpc<Q, ? extends Message> rpc, Q request, PutRequest put, Function<Kv, Message> won) throws Exception {
         EtcdEvaluation write = new EtcdEvaluation(run.model(), put, run.present());
@@ -132,21 +132,45 @@ final class Contenders {
                     .filter(kv -> kv.getCreateRevision() < own.getCreateRevision())
                     .toList();
             if (older.isEmpty() || run.draw().oneIn(2)) {
-                for (Kv kv : older) {
-                    run.say("kv delete " + kv.getKey().toStringUtf8() + " # as root, while the call waits");
-                    run.cluster().etcd(User.ROOT, run.node()).await(Rpc.DELETE_RANGE, deletionOf(kv.getKey()));
-                    expectDeletion(kv);
+                for (Kv kv : run.draw().oneIn(2) ? older : older.reversed()) {
+                    deleteAsRoot(kv);
                 }
                 EtcdReply reply = call.next();
                 assertThat(reply.comparable()).isEqualTo(EtcdReply.of(won.apply(own)));
                 assertThat(EtcdReply.revisionOf(reply.response())).isBetween(run.lastRevision(), run.newest());
                 run.succeeded(via.nameOf(rpc));
                 return;
+            } else if (own.getVersion() == 1 && run.draw().oneIn(2)) {
+                deleteAsRoot(own);
+                assertThat(call.next().error()).isEqualTo("UNKNOWN: mutex: session is expired");
+                return;
             }
         }
         run.say("# The client cancels the call.");
         Await.until("the contender has left", () -> !run.unexplained().isEmpty());
         expectDeletion(Kv.newBuilder().setKey(put.getKey()).build());
+    }
+
+    private void deleteAsRoot(Kv kv) throws Exception {
+        run.say("kv delete " + kv.getKey().toStringUtf8() + " # as root, while the call waits");
+        if (run.draw().oneIn(2)) {
+            run.cluster().etcd(User.ROOT, run.node()).await(Rpc.DELETE_RANGE, deletionOf(kv.getKey()));
+        } else {
+            run.cluster()
+                    .etcd(User.ROOT, run.node())
+                    .await(
+                            Rpc.UNLOCK,
+                            UnlockRequest.newBuilder().setKey(kv.getKey()).build());
+        }
+        expectDeletion(kv);
+    }
+
+    private Kv putAsRoot(ByteString key) throws Exception {
+        PutRequest put = PutRequest.newBuilder().setKey(key).setValue(name).build();
+        run.say("kv set " + key.toStringUtf8() + " " + name.toStringUtf8() + " # as root");
+        run.cluster().etcd(User.ROOT, run.node()).await(Rpc.PUT, put);
+        run.expect(new EtcdEvaluation(run.model(), put, run.beforeNextChange()).effect());
+        return run.model().find(key, run.lastRevision());
     }
 
     private void expectDeletion(Kv kv) {
@@ -229,7 +253,7 @@ final class Contenders {
         check(Rpc.LEADER, LeaderRequest.newBuilder().setName(name).build(), all(), _ -> expected);
     }
 
-    /** Root writes the key of the leader, or the first key of the election. */
+    /** Root writes the key of the leader, or the first key of the election. Then the next contender takes over. */
     void observe() throws Exception {
         try (Transport.Exchange<?> call = via.open(
                 run, Rpc.OBSERVE, LeaderRequest.newBuilder().setName(name).build())) {
@@ -241,11 +265,12 @@ final class Contenders {
             }
             ByteString key =
                     contenders.isEmpty() ? below("1") : contenders.getFirst().getKey();
-            PutRequest put = PutRequest.newBuilder().setKey(key).setValue(name).build();
-            run.say("kv set " + key.toStringUtf8() + " " + name.toStringUtf8() + " # as root");
-            run.cluster().etcd(User.ROOT, run.node()).await(Rpc.PUT, put);
-            run.expect(new EtcdEvaluation(run.model(), put, run.beforeNextChange()).effect());
-            assertThat(call.next().comparable()).isEqualTo(leads(run.model().find(key, run.lastRevision())));
+            Kv leader = putAsRoot(key);
+            assertThat(call.next().comparable()).isEqualTo(leads(leader));
+            Kv next = putAsRoot(
+                    contenders.size() > 1 ? contenders.get(1).getKey() : below(key.equals(below("2")) ? "1" : "2"));
+            deleteAsRoot(leader);
+            assertThat(call.next().comparable()).isEqualTo(leads(next));
             run.succeeded(via.nameOf(Rpc.OBSERVE));
         }
     }

@@ -47,7 +47,7 @@ public final class EtcdCalls {
                             Rpc.LEASE_KEEP_ALIVE,
                             run -> renew(run, via, run.draw().lease())),
                     new Call(via.nameOf(Rpc.LEASE_KEEP_ALIVE) + " shared", via.weigh(3), run -> share(run, via)),
-                    via.call(3, Rpc.WATCH, run -> EtcdWatch.start(run, via)),
+                    via.call(5, Rpc.WATCH, run -> EtcdWatch.start(run, via)),
                     via.call(2, Rpc.LOCK, run -> new Contenders(run, via).lock()),
                     via.call(1, Rpc.UNLOCK, run -> new Contenders(run, via).unlock()),
                     via.call(2, Rpc.CAMPAIGN, run -> new Contenders(run, via).campaign()),

@@ -10,6 +10,7 @@ import io.tenure.reference.random.Arguments;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Converts between etcd's messages and the JSON of its gateway. */
@@ -26,7 +27,7 @@ final class JsonMessages {
                                         ? field.getKey().getName()
                                         : field.getKey().getJsonName())
                                 + "\":" + print(field.getValue(), draw))
-                        .collect(Collectors.joining(",", "{", "}"));
+                        .collect(Collectors.joining(",", "{", ignored(message, draw) + "}"));
             case List<?> all -> all.stream().map(each -> print(each, draw)).collect(Collectors.joining(",", "[", "]"));
             case ByteString bytes ->
                 '"'
@@ -36,8 +37,20 @@ final class JsonMessages {
             case EnumValueDescriptor constant ->
                 constant.getIndex() < 0 || draw.oneIn(2) ? "" + constant.getNumber() : '"' + constant.getName() + '"';
             case Long number when number != number.intValue() || draw.oneIn(2) -> "\"" + number + '"';
+            case Long number when draw.oneIn(3) -> number + draw.pick(List.of(".0", "e0", ".00E+0"));
             default -> value.toString();
         };
+    }
+
+    /** Sometimes returns a further field that is unknown or null. */
+    private static String ignored(Message message, Arguments draw) {
+        List<String> fields = Stream.concat(
+                        Stream.of("\"x\":{\"key\":[\"}\",\"\\\"\"]}"),
+                        message.getDescriptorForType().getFields().stream()
+                                .filter(field -> !message.getAllFields().containsKey(field))
+                                .map(field -> '"' + field.getName() + "\":null"))
+                .toList();
+        return draw.oneIn(6) ? (message.getAllFields().isEmpty() ? "" : ",") + draw.pick(fields) : "";
     }
 
     /** Accepts only what etcd writes: the names of the .proto file, and 64-bit numbers as strings. */

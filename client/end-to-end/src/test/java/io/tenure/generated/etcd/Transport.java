@@ -4,18 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.client.CallOptions;
+import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcException;
 import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.proto.AuthenticateRequest;
+import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.generated.Call;
 import io.tenure.generated.Run;
 import io.tenure.reference.EtcdReply;
 import io.tenure.reference.random.Arguments;
 import io.tenure.transport.Await;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -50,34 +55,58 @@ enum Transport {
     }
 
     <Q extends Message> EtcdReply send(Run run, Rpc<Q, ? extends Message> rpc, Q request) throws Exception {
+        Optional<String> token = run.drawToken();
+        EtcdReply reply;
         if (this == JSON) {
-            return open(
+            String name = run.httpConnectionName(token.isPresent() ? "json token" : "json", run.node());
+            reply = open(
                             run,
                             rpc,
                             request,
-                            run.cluster()
-                                    .connection(
-                                            run.httpConnectionName("json", run.node()),
-                                            JsonClient.class,
-                                            () -> connect(run)))
+                            token,
+                            run.cluster().connection(name, JsonClient.class, () -> connect(run, token)))
                     .next();
+        } else {
+            try (Exchange<Q> exchange = open(run, rpc, request, token, null)) {
+                reply = exchange.next();
+            }
         }
-        try (Exchange<Q> exchange = open(run, rpc, request)) {
-            return exchange.next();
+        if (!reply.isError()) {
+            Message response = reply.response();
+            ResponseHeader header = (ResponseHeader)
+                    response.getField(response.getDescriptorForType().findFieldByName("header"));
+            assertThat(header.getMemberId()).as("the member in the header").isEqualTo(run.node() + 1);
+            assertThat(List.of(header.getClusterId(), header.getRaftTerm())).doesNotContain(0L);
         }
+        return reply;
     }
 
-    private static JsonClient connect(Run run) throws IOException {
+    private static JsonClient connect(Run run, Optional<String> token) throws IOException {
+        int port = run.cluster().nodes().etcdPort(run.node());
         return new JsonClient(
-                run.cluster().socket(run.user(), run.cluster().nodes().etcdPort(run.node())));
+                token.isPresent()
+                        ? run.cluster().socketForTokens(port)
+                        : run.cluster().socket(run.user(), port));
+    }
+
+    /** As etcd's clients do, this exchanges the password for a token before the first call. */
+    private static GrpcClient logIn(Run run, String token) throws Exception {
+        GrpcClient client =
+                run.cluster().nodes().connectEtcd(run.node(), run.cluster().noCertificate());
+        AuthenticateRequest.Builder login =
+                AuthenticateRequest.newBuilder().setName(run.user().name()).setPassword(token);
+        assertThat(client.await(Rpc.AUTHENTICATE, login.build()).getToken()).isEqualTo(token);
+        return client;
     }
 
     /** Closing the result cancels the call. */
     <Q extends Message> Exchange<Q> open(Run run, Rpc<Q, ? extends Message> rpc, Q request) throws IOException {
-        return open(run, rpc, request, this == JSON ? connect(run) : null);
+        Optional<String> token = run.drawToken();
+        return open(run, rpc, request, token, this == JSON ? connect(run, token) : null);
     }
 
-    private <Q extends Message> Exchange<Q> open(Run run, Rpc<Q, ? extends Message> rpc, Q request, JsonClient client)
+    private <Q extends Message> Exchange<Q> open(
+            Run run, Rpc<Q, ? extends Message> rpc, Q request, Optional<String> token, JsonClient client)
             throws IOException {
         String path = "/v3/"
                 + GRPC.nameOf(rpc)
@@ -88,10 +117,24 @@ enum Transport {
         String json = JsonMessages.print(request, run.draw());
         run.say("curl $ETCD" + path + " -d '" + json + "'" + (this == GRPC ? " # sent over gRPC" : ""));
         if (this == JSON) {
-            return new JsonExchange<>(client, rpc, path, json, run.draw());
+            String[] headers = token.stream()
+                    .map(each -> "Authorization: " + run.draw().pick(List.of("", "Bearer ")) + each)
+                    .toArray(String[]::new);
+            if (rpc.equals(Rpc.WATCH)) {
+                client.send(JsonClient.chunkedHead(path, headers)).sendChunk(json);
+            } else {
+                client.send(JsonClient.request(path, json, headers));
+            }
+            return new JsonExchange<>(client, rpc, run.draw());
         }
-        GrpcStream<Q, ? extends Message> stream =
-                run.cluster().etcd(run.user(), run.node()).open(rpc, CallOptions.NONE);
+        GrpcStream<Q, ? extends Message> stream = token.isEmpty()
+                ? run.cluster().etcd(run.user(), run.node()).open(rpc, CallOptions.NONE)
+                : run.cluster()
+                        .connection(
+                                "etcd token " + run.user().name() + run.node(),
+                                GrpcClient.class,
+                                () -> logIn(run, token.get()))
+                        .open(rpc, CallOptions.NONE.with("token", token.get()));
         if (rpc.equals(Rpc.WATCH)) {
             stream.send(request);
         } else {
@@ -145,16 +188,10 @@ enum Transport {
         private final Arguments draw;
         private JsonClient.Response head;
 
-        JsonExchange(JsonClient client, Rpc<Q, ? extends Message> rpc, String path, String json, Arguments draw)
-                throws IOException {
+        JsonExchange(JsonClient client, Rpc<Q, ? extends Message> rpc, Arguments draw) {
             this.client = client;
             this.rpc = rpc;
             this.draw = draw;
-            if (rpc.equals(Rpc.WATCH)) {
-                client.send(JsonClient.chunkedHead(path)).sendChunk(json);
-            } else {
-                client.send(JsonClient.request(path, json));
-            }
         }
 
         @Override

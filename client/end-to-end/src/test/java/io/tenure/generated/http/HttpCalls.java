@@ -17,12 +17,14 @@ import io.tenure.reference.ports.Patterns;
 import io.tenure.reference.ports.RandomHttpRequests;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The routes of the HTTP port that read or write keys. */
 public final class HttpCalls {
     public static final List<Call> ALL = List.of(
-            call("KEY GET", 3, RandomHttpRequests::get),
+            new Call("http KEY GET", 4, HttpCalls::get),
             write("KEY PUT", 5, RandomHttpRequests::put),
             write("KEY DELETE", 2, RandomHttpRequests::delete),
             call("TTL GET", 2, RandomHttpRequests::readTtl),
@@ -32,7 +34,7 @@ public final class HttpCalls {
             new Call("http SESSIONS", 1, run -> retry(run, run.draw().pick(RandomHttpRequests.WRITES))),
             new Call("http KEY at", 2, HttpCalls::readPast),
             new Call("http LIST", 12, Listings::keys),
-            new Call("http HISTORY", 3, Listings::history),
+            new Call("http HISTORY", 5, Listings::history),
             new Call("http WATCH", 3, EventStream::open));
 
     private HttpCalls() {}
@@ -59,6 +61,38 @@ public final class HttpCalls {
 
     private static void send(Run run, HttpMeaning meaning) throws IOException {
         check(run, meaning, Response.to(run, meaning.request()));
+    }
+
+    private static void get(Run run) throws IOException {
+        HttpMeaning read = requests(run, false).get();
+        Request get = read.request();
+        Response response = Response.to(run, get);
+        if (check(run, read, response) && run.draw().oneIn(3)) {
+            Response head = Response.to(run, new Request("HEAD", get.target(), get.headers(), get.body()));
+            assertThat(head.status()).isEqualTo(response.status());
+            for (String name : List.of("etag", "content-type", "content-length")) {
+                assertThat(head.headers().get(name))
+                        .as(name)
+                        .isEqualTo(response.headers().get(name));
+            }
+        }
+    }
+
+    /** Returns requests that differ from a write only in a TTL, in the value, or in a condition. */
+    private static List<Request> nearCopies(HttpMeaning write) {
+        Request request = write.request();
+        String body = Patterns.letters(request.body());
+        boolean isPut = write.route().equals("KEY") && request.method().equals("PUT");
+        boolean takesTags =
+                write.route().matches("KEY|TTL") && !request.headers().containsKey("If-None-Match");
+        BiFunction<String, String, Request> copy =
+                (target, text) -> new Request(request.method(), target, request.headers(), Patterns.bytes(text));
+        return Stream.of(
+                        copy.apply(request.target().replace("ttlMillis=", "ttlMillis=1"), body),
+                        copy.apply(request.target(), isPut ? "near" : body.replace("ttlMillis\":", "ttlMillis\":1")),
+                        takesTags ? request.withHeader("If-None-Match", "\"999999998\"") : request)
+                .filter(each -> !each.equals(request))
+                .toList();
     }
 
     /** Returns whether the request was evaluated. */
@@ -108,7 +142,9 @@ public final class HttpCalls {
             }
         }
         if (mayWrite) {
-            assertThat(Response.to(run, other.with(id)).status())
+            List<Request> others =
+                    Stream.concat(nearCopies(write).stream(), Stream.of(other)).toList();
+            assertThat(Response.to(run, run.draw().pick(others).with(id)).status())
                     .as("the status for a used ID")
                     .isEqualTo(422);
         }

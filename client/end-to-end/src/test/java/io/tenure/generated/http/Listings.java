@@ -24,6 +24,8 @@ import io.tenure.reference.ports.Patterns;
 import io.tenure.reference.ports.RandomHttpRequests;
 import io.tenure.reference.random.Arguments;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,6 +35,7 @@ import java.util.TreeMap;
 /** The responses that come in pages: the keys of a range, and the changes of a key. */
 final class Listings {
     private static final int LIMIT_DEFAULT = 3;
+    private static final int HISTORY_VALUE_BYTES_MAX = 128;
 
     /** The state that the parameter {@code at} names. */
     record Past(String parameter, long revision) {
@@ -74,7 +77,7 @@ final class Listings {
         request = scan.getReverse() ? request.with(requests.flag("reverse")) : request;
         request = scan.getKeysOnly() ? request.with(requests.flag("keysOnly")) : request;
         request = valueBytesMax < 0 ? request : request.with("valueBytesMax=" + valueBytesMax);
-        if (past == null && draw.oneIn(2)) {
+        if (draw.oneIn(past == null ? 2 : 20)) {
             ByteString delimiters = Arguments.text(draw.pick(List.of("/", "/", "b", " /")));
             scan.getGroupingBuilder()
                     .setDelimiters(delimiters)
@@ -82,7 +85,7 @@ final class Listings {
             request = request.with("delimiters=" + HttpMeaning.encode(delimiters));
         }
         Response first = Response.to(run, past == null ? request : request.with(past.parameter()));
-        boolean isInvalid = limit > Cluster.SIZES.pageKeysMax() || (limit == 0 && past != null);
+        boolean isInvalid = limit > Cluster.SIZES.pageKeysMax() || (past != null && (limit == 0 || scan.hasGrouping()));
         if (range.span() == null) {
             first.isRefused(false, true);
         } else if (past == null
@@ -167,19 +170,57 @@ final class Listings {
         if (valueBytesMax >= 0 && !isKeyOnly) {
             ByteString value = version.getValue();
             more.put("valueBytes", value.size());
-            // A value is cut before the first byte of a character.
-            int end = Math.min(valueBytesMax, value.size());
-            while (end > 0 && end < value.size() && (value.byteAt(end) & 0xc0) == 0x80) {
-                end--;
-            }
-            version.setValue(value.substring(0, end));
+            version.setValue(cut(value, valueBytesMax));
         }
         return HttpMeaning.fields(row.getKey(), (isKeyOnly ? version.clearValue() : version).build(), more);
     }
 
+    /** A value is cut before the first byte of a character. */
+    private static ByteString cut(ByteString value, int bytesMax) {
+        int end = Math.min(bytesMax, value.size());
+        while (end > 0 && end < value.size() && (value.byteAt(end) & 0xc0) == 0x80) {
+            end--;
+        }
+        return value.substring(0, end);
+    }
+
+    /** The state at the time of a change has that change, unless the node cannot tell or show that state. */
+    private static void readAtTime(Run run, ByteString key, String time, long revision) throws IOException {
+        String zoned = Instant.parse(time)
+                .atOffset(ZoneOffset.of(run.draw().pick(List.of("Z", "+05:30", "-08:00"))))
+                .toString();
+        String at = run.draw().oneIn(2) ? zoned : zoned.replace("+", "%2B");
+        Response response = Response.to(run, Request.of("GET", "/keys/" + HttpMeaning.encode(key) + "?raw&at=" + at));
+        if (response.status() != 410) {
+            assertThat(response.headers())
+                    .as("%s", response.body().toStringUtf8())
+                    .containsKey("tenure-revision");
+            long state = Long.parseLong(response.headers().get("tenure-revision"));
+            assertThat(state).isBetween(revision, run.newest());
+            KeyVersion version = run.model().version(key, state);
+            assertThat(response.status() == 404 ? null : response.body())
+                    .isEqualTo(version.hasValue() ? version.getValue() : null);
+        }
+    }
+
+    /** The last page has the value from before the oldest change that is known. */
+    private static void compareEarlier(Run run, ByteString key, Map<?, ?> page) {
+        if (page.get("earlier") instanceof Map<?, ?> earlier && revisionOf(earlier) > run.historyStart()) {
+            ByteString value = run.model().version(key, revisionOf(earlier)).getValue();
+            Map<String, Object> expected = new TreeMap<>(Map.of("valueBytes", value.size()));
+            HttpMeaning.put(expected, "value", cut(value, HISTORY_VALUE_BYTES_MAX));
+            earlier.keySet().retainAll(expected.keySet());
+            assertThat(sorted(earlier)).isEqualTo(sorted(expected));
+        }
+    }
+
+    private static long revisionOf(Map<?, ?> change) {
+        return ((Number) change.get("revision")).longValue();
+    }
+
     static void history(Run run) throws IOException {
         Arguments draw = run.draw();
-        ByteString key = draw.key();
+        ByteString key = draw.oneIn(2) ? draw.key() : draw.presentKey();
         int limit = draw.oneIn(2) ? LIMIT_DEFAULT : draw.random().nextInt(5);
         long before = draw.oneIn(3) ? draw.revision() : Long.MAX_VALUE;
         boolean hides = draw.oneIn(3);
@@ -198,11 +239,15 @@ final class Listings {
             assertThat((List<?>) page.get("changes")).as(response.describe()).hasSizeLessThanOrEqualTo(limit);
             for (Object each : (List<?>) page.get("changes")) {
                 Map<?, ?> change = (Map<?, ?>) each;
-                change.keySet().removeAll(List.of("time", "user", "userUnknown"));
-                if (((Number) change.get("revision")).longValue() > run.historyStart()) {
+                if (revisionOf(change) > run.historyStart()) {
+                    if (change.get("time") instanceof String time && draw.oneIn(3)) {
+                        readAtTime(run, key, time, revisionOf(change));
+                    }
+                    change.keySet().removeAll(List.of("time", "user", "userUnknown"));
                     found.add(change);
                 }
             }
+            compareEarlier(run, key, page);
             assertThat(page.get("next")).isNotEqualTo(request.target());
             request = page.get("next") instanceof String next ? Request.of("GET", next) : null;
             response = request == null ? null : Response.to(run, request);
@@ -223,7 +268,11 @@ final class Listings {
         if (change.getKind() == PastChange.Kind.TTL_CHANGED) {
             fields = new TreeMap<>(Map.of("revision", change.getRevision(), "ttlChanged", true));
         } else if (change.getKind() == PastChange.Kind.WRITTEN) {
-            fields.put("valueBytes", change.getValue().size());
+            ByteString shown = cut(change.getValue(), HISTORY_VALUE_BYTES_MAX);
+            fields.keySet().removeAll(List.of("value", "valueBase64"));
+            HttpMeaning.put(fields, "value", shown)
+                    .put("valueBytes", change.getValue().size());
+            fields.compute("truncated", (_, _) -> shown.equals(change.getValue()) ? null : true);
             fields.compute(
                     "lease",
                     (_, _) -> change.getLease() == 0 ? null : HexFormat.of().toHexDigits(change.getLease()));

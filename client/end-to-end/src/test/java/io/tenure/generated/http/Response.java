@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -43,13 +45,19 @@ record Response(int status, Map<String, String> headers, ByteString body) {
         run.say("curl -X " + request.method() + " $HTTP'" + request.target() + "'"
                 + headers.stream().map(header -> " -H '" + header + "'").collect(Collectors.joining())
                 + (request.body().isEmpty() ? "" : " --data-binary " + body));
-        return http.send("%s %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n%s\r\n%s"
+        String content = Patterns.letters(request.body());
+        String framed = content.isEmpty() || !run.draw().oneIn(4)
+                ? "Content-Length: " + content.length() + "\r\n\r\n" + content
+                : Stream.of(content.substring(0, content.length() / 2), content.substring(content.length() / 2))
+                        .filter(chunk -> !chunk.isEmpty())
+                        .map(chunk -> "%x\r\n%s\r\n".formatted(chunk.length(), chunk))
+                        .collect(Collectors.joining("", "Transfer-Encoding: chunked\r\n\r\n", "0\r\n\r\n"));
+        return http.send("%s %s HTTP/1.1\r\nHost: localhost\r\n%s%s"
                 .formatted(
                         request.method(),
                         request.target(),
-                        request.body().size(),
                         headers.stream().map(header -> header + "\r\n").collect(Collectors.joining()),
-                        Patterns.letters(request.body())));
+                        framed));
     }
 
     static Response to(Run run, Request request) throws IOException {
@@ -58,9 +66,22 @@ record Response(int status, Map<String, String> headers, ByteString body) {
 
     /** Also checks the response against {@code openapi.json}. */
     static Response to(Run run, int node, Request request) throws IOException {
-        String name = run.httpConnectionName("http", node);
-        Response response =
-                readFrom(send(run, run.cluster().connection(name, RawHttp.class, () -> connect(run, node)), request));
+        Optional<String> token = run.drawToken();
+        String name = run.httpConnectionName(token.isPresent() ? "http token" : "http", node);
+        RawHttp http = run.cluster()
+                .connection(
+                        name,
+                        RawHttp.class,
+                        () -> token.isPresent()
+                                ? new RawHttp(run.cluster()
+                                        .socketForTokens(run.cluster().nodes().httpPort(node)))
+                                : connect(run, node));
+        send(
+                run,
+                http,
+                token.map(each -> request.withHeader("Authorization", "Bearer " + each))
+                        .orElse(request));
+        Response response = parse(http.readResponse(request.method().equals("HEAD")));
         if ("close".equals(response.headers.get("connection"))) {
             run.cluster().disconnect(name);
         }
@@ -74,7 +95,11 @@ record Response(int status, Map<String, String> headers, ByteString body) {
 
     /** Reads a whole response, or the head of an event stream. */
     static Response readFrom(RawHttp http) throws IOException {
-        String[] parts = http.readResponse(false).split("\n\n", 2);
+        return parse(http.readResponse(false));
+    }
+
+    private static Response parse(String text) {
+        String[] parts = text.split("\n\n", 2);
         Map<String, String> headers = parts[0].lines()
                 .skip(1)
                 .map(line -> line.split(": ", 2))

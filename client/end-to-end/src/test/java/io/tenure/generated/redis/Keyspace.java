@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The commands on all keys of a database. */
 final class Keyspace {
@@ -36,6 +35,25 @@ final class Keyspace {
             List.of("*\\/", ".*/"),
             List.of("", ""));
 
+    /** The same for one character of a key. The arguments are the character before it, itself and the next one. */
+    private static final List<String> PARTS = List.of(
+            "\\%2$s %2$s",
+            "\\%2$s %2$s",
+            "? .",
+            "* .*",
+            "*\\%2$s .*%2$s",
+            "[\\%2$s] %2$s",
+            "[^\\%2$s] [^%2$s]",
+            "%2$s %2$s",
+            "[%s-%s] [%s-%s]",
+            "[%2$s-%3$s] [%2$s-%3$s]",
+            "[%3$s-%2$s] [%2$s-%3$s]",
+            "[^%s%3$s] [^%s%3$s]",
+            "[%3$s-~] [%3$s-~]");
+
+    /** So many of the first parts suit any character, even one that has a meaning in a pattern. */
+    private static final int ESCAPED_PARTS = 7;
+
     /** A pattern with the keys that match it, or with null if the user may not read all keys of its prefix. */
     private record Matches(String pattern, List<String> keys) {
         static Matches of(Redis redis, boolean isAll) {
@@ -49,14 +67,18 @@ final class Keyspace {
             Arguments draw = redis.run.draw();
             List<String> glob = isAll
                     ? GLOBS.getFirst()
-                    : all.isEmpty() || draw.oneIn(2)
+                    : all.isEmpty() || draw.oneIn(3)
                             ? draw.pick(GLOBS)
                             : globNear(draw, draw.pick(all).substring(prefix.length()));
             List<String> keys = all.stream()
                     .filter(key -> key.matches("(?s)" + prefix + glob.getLast()))
                     .map(key -> '"' + key + '"')
                     .toList();
-            return new Matches(prefix + glob.getFirst(), redis.run.user().mayRead(span) ? keys : null);
+            String literal = glob.getFirst()
+                    .replaceAll("(?s)^((?:\\\\.|[^*?\\[])*+).*", "$1")
+                    .replaceAll("(?s)\\\\(.)", "$1");
+            boolean mayRead = redis.run.user().mayRead(Scans.prefix(redis.stored(prefix + literal)));
+            return new Matches(prefix + glob.getFirst(), mayRead ? keys : null);
         }
     }
 
@@ -64,14 +86,19 @@ final class Keyspace {
 
     /** Like an entry of {@link #GLOBS}, with classes whose bounds are at or next to the characters of a text. */
     private static List<String> globNear(Arguments draw, String text) {
-        String classes = text.chars()
-                .limit(draw.count(3))
-                .mapToObj(unit -> !Character.toString(unit).matches("[a-z0-9/]")
-                        ? "?"
-                        : draw.pick(List.of("[%2$c]", "[%c-%c]", "[%2$c-%3$c]", "[^%c%3$c]", "[^%c-%c]", "[%3$c-~]"))
-                                .formatted(unit - 1, unit, unit + 1))
-                .collect(Collectors.joining("", "", draw.oneIn(4) ? "" : "*"));
-        return List.of(classes, classes.replace("?", ".").replace("*", ".*"));
+        String glob = "";
+        String regex = "";
+        for (char unit :
+                text.substring(0, Math.min(text.length(), draw.count(4))).toCharArray()) {
+            boolean isPlain = Character.toString(unit).matches("[a-z0-9]");
+            String[] part = PARTS.get(draw.random().nextInt(isPlain ? PARTS.size() : ESCAPED_PARTS))
+                    .split(" ", 2);
+            List<Integer> near = List.of(unit - 1, (int) unit, unit + 1);
+            glob += part[0].formatted(
+                    near.stream().map(each -> "" + (char) (int) each).toArray());
+            regex += part[1].formatted(near.stream().map("\\x{%x}"::formatted).toArray());
+        }
+        return draw.oneIn(3) ? List.of(glob, regex) : List.of(glob + "*", regex + ".*");
     }
 
     private static void check(Redis redis, List<String> words, Matches matches, Function<List<String>, String> wording)
@@ -95,9 +122,10 @@ final class Keyspace {
         boolean isAll = draw.oneIn(4);
         Matches matches = Matches.of(redis, isAll);
         int count = draw.oneIn(3) ? 0 : draw.count(Cluster.SIZES.pageKeysMax());
-        String type = draw.pick(List.of("", "", "", "string", "hash"));
+        String type = draw.pick(List.of("", "", "", "string", "STRING", "hash"));
         List<String> words = new ArrayList<>(List.of("SCAN", "0"));
         words.addAll(count == 0 ? List.of() : List.of("COUNT", "" + count));
+        words.addAll(isAll || !draw.oneIn(4) ? List.of() : List.of("match", "none/*"));
         words.addAll(isAll ? List.of() : List.of("MATCH", matches.pattern));
         words.addAll(type.isEmpty() ? List.of() : List.of("TYPE", type));
         if (matches.keys == null) {
@@ -115,7 +143,7 @@ final class Keyspace {
                     .toList();
             assertThat(reply).startsWith("[\"");
             assertThat(pagesLeft--).as("the pages that may follow").isPositive();
-            assertThat(strings).as("a page and its cursor").hasSizeLessThanOrEqualTo(count == 0 ? 251 : count + 1);
+            assertThat(strings).as("a page and its cursor").hasSizeLessThanOrEqualTo(count == 0 ? 3 : count + 1);
             words.set(1, strings.getFirst().replace("\"", ""));
             found.addAll(strings.subList(1, strings.size()));
         } while (!words.get(1).equals("0"));

@@ -3,6 +3,7 @@ package io.tenure.generated.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.RespClient;
 import io.tenure.generated.Run;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.PastChange;
@@ -35,8 +36,7 @@ final class Notifications implements Run.Watcher {
     static void subscribe(Run run) throws IOException {
         List<Notifications> open = run.watchers(Notifications.class);
         if (open.size() == 2) {
-            open.getFirst().redis.client().close();
-            run.watchers().remove(open.getFirst());
+            open.getFirst().unsubscribe();
         }
         Arguments draw = run.draw();
         Redis redis = new Redis(run, " subscriber " + draw.random().nextLong());
@@ -55,6 +55,16 @@ final class Notifications implements Run.Watcher {
             assertThat(reply).isEqualTo("[\"%s\", \"%s\", :1]", command, name);
             run.watchers().add(new Notifications(run, redis, name, isPattern));
         }
+    }
+
+    /** An event too many would come before the confirmation. */
+    private void unsubscribe() throws IOException {
+        String command = isPattern ? "punsubscribe" : "unsubscribe";
+        try (RespClient client = redis.client()) {
+            assertThat(run.draw().oneIn(2) ? client.call(command) : client.call(command, name))
+                    .isEqualTo("[\"%s\", \"%s\", :0]", command, name);
+        }
+        run.watchers().remove(this);
     }
 
     private static String channel(boolean ofKeys, int database, String rest) {

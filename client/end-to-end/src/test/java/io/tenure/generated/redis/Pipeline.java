@@ -30,7 +30,7 @@ record Pipeline(Redis redis, List<RedisMeaning> commands, List<String> replies, 
     static void check(Redis redis, List<List<String>> pipeline) throws IOException {
         Run run = redis.run;
         List<String> replies = redis.send(pipeline);
-        List<RedisMeaning> commands = pipeline.stream().map(redis::meaningOf).toList();
+        List<RedisMeaning> commands = redis.meaningsOf(pipeline);
         Map<Long, List<KeyChange>> commits = run.unexplained().stream()
                 .collect(Collectors.groupingBy(KeyChange::revision, TreeMap::new, Collectors.toList()));
         Pipeline sent = new Pipeline(redis, commands, replies, List.copyOf(commits.values()));

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,12 +37,21 @@ final class Redis {
     Redis(Run run, String name) throws IOException {
         this.run = run;
         int node = run.node();
+        int port = run.cluster().nodes().redisPort(node);
+        Optional<String> token = name.isEmpty() ? run.drawToken() : Optional.empty();
         client = run.cluster()
                 .connection(
-                        "redis " + run.user().name() + node + name,
+                        "redis " + (token.isPresent() ? "tokens" : run.user().name()) + node + name,
                         RespClient.class,
-                        () -> new RespClient(run.cluster()
-                                .socket(run.user(), run.cluster().nodes().redisPort(node))));
+                        () -> new RespClient(
+                                token.isPresent()
+                                        ? run.cluster().socketForTokens(port)
+                                        : run.cluster().socket(run.user(), port)));
+        if (token.isPresent()) {
+            String login = run.draw().pick(List.of("AUTH", "AUTH default", "AUTH %s", "HELLO 3 AUTH %s"));
+            assertThat(call((login.replace("%s", run.user().name()) + " " + token.get()).split(" ")))
+                    .doesNotStartWith("-");
+        }
         database = run.draw().oneIn(2)
                 ? 0
                 : run.draw()
@@ -68,8 +78,30 @@ final class Redis {
 
     /** Call it after the reply has arrived, so that its times allow for the delay. */
     RedisMeaning meaningOf(List<String> words) {
+        return meaningsOf(List.of(words)).getFirst();
+    }
 
-        return RedisCommands.meaningOf(words, connection(run.slackMillis(commands.named())));
+    /** A SELECT applies to the commands after it. If it fails, they are refused. */
+    List<RedisMeaning> meaningsOf(List<List<String>> all) {
+        RedisCommands.Connection connection = connection(run.slackMillis(commands.named()));
+        List<RedisMeaning> meanings = new ArrayList<>();
+        for (List<String> words : all) {
+            if (isSelect(words)) {
+                connection = connection.in(Integer.parseInt(words.get(1)));
+            }
+            boolean exists = connection.databases().containsKey(connection.database());
+            meanings.add(
+                    isSelect(words)
+                            ? RedisMeaning.fixed(exists ? "+OK" : "-ERR DB index is out of range")
+                            : exists
+                                    ? RedisCommands.meaningOf(words, connection)
+                                    : RedisMeaning.fixed(RedisMeaning.DENIED));
+        }
+        return meanings;
+    }
+
+    static boolean isSelect(List<String> words) {
+        return words.getFirst().equals("SELECT");
     }
 
     String call(String... words) throws IOException {
@@ -83,7 +115,9 @@ final class Redis {
                 .collect(Collectors.joining("\n", "redis-cli <<'END'\n", "\nEND"))
                 .replaceAll("^redis-cli <<'END'\n(.*)\nEND$", "redis> $1"));
         client.send(pipeline.stream()
-                .map(words -> RespClient.encode(words.toArray(String[]::new)))
+                .map(words -> words.toString().length() < 100 && run.draw().oneIn(8)
+                        ? words.stream().map(Redis::quoted).collect(Collectors.joining(" ", "", "\r\n"))
+                        : RespClient.encode(words.toArray(String[]::new)))
                 .collect(Collectors.joining()));
         List<String> replies = new ArrayList<>();
         while (replies.size() < pipeline.size()) {

@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.reference.Sizes;
 import io.tenure.reference.Store;
 import io.tenure.reference.TransactionEvaluation;
+import io.tenure.reference.User;
 import io.tenure.reference.ports.Patterns;
 import io.tenure.reference.ports.RedisCommands;
 import io.tenure.reference.ports.RedisMeaning;
@@ -55,6 +56,9 @@ final class Scripts {
     private final List<String> arguments = new ArrayList<>();
     private final List<List<String>> calls = new ArrayList<>();
 
+    /** How many of the first calls are not in the script, but commands before it in a MULTI. */
+    private int queued;
+
     private Scripts(Redis redis) {
         this.redis = redis;
         run = redis.run;
@@ -67,25 +71,39 @@ final class Scripts {
     private void run() throws IOException {
         boolean isReadOnly = run.draw().oneIn(4);
         boolean fails = run.draw().oneIn(6);
-        String text = fails ? "local late = nil + #{}" : "return {}";
-        for (List<String> words : RedisCalls.several(redis, 4)) {
+        boolean hasFlag = isReadOnly && run.draw().oneIn(2);
+        boolean isQueued = run.draw().oneIn(3);
+        if (isQueued && !fails) {
+            RedisCalls.wellFormed(redis)
+                    .filter(words -> !words.getFirst().matches("(?i)APPEND|SETRANGE")
+                            && words.toString().length() < 60)
+                    .limit(run.draw().count(1))
+                    .filter(words -> !redis.meaningOf(words).isDeniedTo(run.user()))
+                    .forEach(calls::add);
+            queued = calls.size();
+        }
+        String text = (hasFlag ? "#!lua flags=no-writes\n" : "") + (fails ? "local late = nil + #{}" : "return {}");
+        for (List<String> words : RedisCalls.withSelects(redis, 4 - queued)) {
             String longer = text.substring(0, text.length() - 1) + call(words) + ",}";
-            if (!redis.meaningOf(words).isMalformed() && longer.length() <= SIZES.valueBytesMax()) {
+            if (longer.length() > SIZES.valueBytesMax() && calls.size() > queued) {
+                break;
+            } else if (!redis.meaningOf(words).isMalformed() && longer.length() <= SIZES.valueBytesMax()) {
                 text = longer;
                 calls.add(words);
             }
         }
-        List<String> words = new ArrayList<>(List.of(isReadOnly ? "EVAL_RO" : "EVAL", text, "" + keys.size()));
+        dropQueuedIfRefused(isReadOnly);
+        List<String> words =
+                new ArrayList<>(List.of(isReadOnly && !hasFlag ? "EVAL_RO" : "EVAL", text, "" + keys.size()));
         if (run.draw().oneIn(2)) {
             words.set(0, words.getFirst().replace("EVAL", "EVALSHA"));
             words.set(1, redis.call("SCRIPT", "LOAD", text).replace("\"", ""));
         }
         words.addAll(keys);
         words.addAll(arguments);
-        String reply = run.draw().oneIn(4)
-                ? inTransaction(words)
-                : redis.send(List.of(words)).getFirst();
-        Predicate<ByteString> right = isReadOnly ? run.user()::mayRead : run.user()::mayWrite;
+        String reply =
+                isQueued ? inTransaction(words) : redis.send(List.of(words)).getFirst();
+        Predicate<ByteString> right = isReadOnly && !hasFlag ? run.user()::mayRead : run.user()::mayWrite;
         if (keys.stream().map(redis::stored).allMatch(right)) {
             check(reply, isReadOnly, fails);
         } else {
@@ -94,17 +112,36 @@ final class Scripts {
         redis.record(words, reply);
     }
 
+    /** A script that may be refused as a whole stays alone in its MULTI. */
+    private void dropQueuedIfRefused(boolean isReadOnly) {
+        Outcome outcome = evaluateCalls(isReadOnly);
+        int keyCount = keys.size()
+                + calls.stream()
+                        .limit(queued)
+                        .mapToInt(words -> redis.meaningOf(words).read().size())
+                        .sum();
+        if (outcome.mayBeTooLarge || keyCount > READ_KEYS_MAX || !run.access().allows(outcome.all.effect())) {
+            calls.subList(0, queued).clear();
+            queued = 0;
+        }
+    }
+
     private String inTransaction(List<String> words) throws IOException {
-        List<String> replies = redis.send(List.of(List.of("MULTI"), words, List.of("EXEC")));
+        List<List<String>> all = new ArrayList<>(calls.subList(0, queued));
+        all.addFirst(List.of("MULTI"));
+        all.addAll(List.of(words, List.of("EXEC")));
+        List<String> replies = redis.send(all);
         String last = replies.getLast();
-        return !replies.get(1).equals("+QUEUED")
-                ? replies.get(1)
-                : last.startsWith("[") ? last.substring(1, last.length() - 1) : last;
+        return !replies.get(queued + 1).equals("+QUEUED")
+                ? replies.get(queued + 1)
+                : queued == 0 && last.startsWith("[") ? last.substring(1, last.length() - 1) : last;
     }
 
     /** Passes most keys and long values as arguments, and writes the other words into the script. */
     private String call(List<String> words) {
-        List<ByteString> stored = redis.meaningOf(words).read();
+        List<ByteString> stored = calls.stream().anyMatch(Redis::isSelect)
+                ? List.of()
+                : redis.meaningOf(words).read();
         StringJoiner call = new StringJoiner(",", "redis.pcall(", ")");
         for (String word : words) {
             boolean isKey = stored.contains(redis.stored(word)) && !run.draw().oneIn(6);
@@ -127,46 +164,73 @@ final class Scripts {
         return call.toString();
     }
 
-    /** A refused call fails alone, and a script that fails keeps its writes. One that exceeds a limit has no effect. */
-    private void check(String reply, boolean isReadOnly, boolean fails) {
+    private record Outcome(List<RedisMeaning> done, TransactionEvaluation all, boolean mayBeTooLarge) {}
+
+    /** A refused call fails alone. */
+    private Outcome evaluateCalls(boolean isReadOnly) {
         long revision = run.beforeNextChange();
         List<RedisMeaning> done = new ArrayList<>();
         TransactionEvaluation all = evaluate(done, revision);
         boolean mayBeTooLarge = false;
-        for (List<String> words : calls) {
-            RedisMeaning call = redis.meaningOf(words);
+        for (RedisMeaning meaning : redis.meaningsOf(calls)) {
+            List<String> words = calls.get(done.size());
+            RedisMeaning call = meaning;
             TransactionEvaluation alone = redis.evaluate(call, all.after(), revision, run.nowMillis(), Cluster.SIZES);
-            if (isReadOnly && RedisCommands.rowOf(words.getFirst()).isWrite()) {
+            if (isReadOnly
+                    && done.size() >= queued
+                    && !Redis.isSelect(words)
+                    && RedisCommands.rowOf(words.getFirst()).isWrite()) {
                 call = RedisMeaning.fixed(RedisMeaning.INVALID);
             } else if (call.isDeniedTo(run.user())) {
                 call = RedisMeaning.fixed(RedisMeaning.DENIED);
             } else if (alone.isInvalid()) {
-                mayBeTooLarge |= !Cluster.SIZES.fit(alone.after(), revision);
+                mayBeTooLarge |= done.size() < queued || !Cluster.SIZES.fit(alone.after(), revision);
                 call = RedisMeaning.fixed(RedisMeaning.INVALID);
             }
             done.add(call);
             all = evaluate(done, revision);
             mayBeTooLarge |= all.after().size() > READ_KEYS_MAX || !SIZES.fit(all.after(), 0);
         }
+        return new Outcome(done, all, mayBeTooLarge);
+    }
+
+    /** A script that fails keeps its writes. One that exceeds a limit has no effect. */
+    private void check(String reply, boolean isReadOnly, boolean fails) {
+        Outcome outcome = evaluateCalls(isReadOnly);
+        TransactionEvaluation all = outcome.all;
         if (!run.access().allows(all.effect()) && reply.startsWith("-NOPERM")) {
             return;
-        } else if (reply.startsWith("-ERR") && !reply.contains("user_script") && mayBeTooLarge) {
+        } else if (reply.startsWith("-ERR") && !reply.contains("user_script") && outcome.mayBeTooLarge) {
             return;
         }
         assertThat(!all.isInvalid() && run.access().allows(all.effect()))
                 .as("the model accepts %s", reply)
                 .isTrue();
-        String expected = RedisMeaning.ofAll(done).wording().of(all.reply().getStepsList(), run.nowMillis());
+        List<RedisMeaning> parts = new ArrayList<>(outcome.done.subList(0, queued));
+        parts.add(RedisMeaning.ofAll(outcome.done.subList(queued, calls.size())));
+        String expected = (queued == 0 ? parts.getFirst() : RedisMeaning.ofAll(parts))
+                .wording()
+                .of(all.reply().getStepsList(), run.nowMillis());
         // Lua rounds large integers.
         Patterns.require(
                 reply,
-                fails ? "-ERR user_script:1: <text>" : expected.replaceAll(":-?\\d{16,}", ":<text>"),
+                fails ? "-ERR user_script:<1..2>: <text>" : expected.replaceAll(":-?\\d{16,}", ":<text>"),
                 "The reply");
         run.expect(all.effect());
     }
 
     private TransactionEvaluation evaluate(List<RedisMeaning> all, long revision) {
         return redis.evaluate(RedisMeaning.ofAll(all), Map.of(), revision, run.nowMillis(), SIZES);
+    }
+
+    static void readAroundLimit(Run run) throws IOException {
+        run.actAs(User.ROOT);
+        int count = run.draw().around(READ_KEYS_MAX);
+        String text = "for i = 1, %d do redis.call('get', 'none/' .. i) end return 1".formatted(count);
+        Patterns.require(
+                new Redis(run, "").call("EVAL", text, "0"),
+                count > READ_KEYS_MAX ? RedisMeaning.INVALID : ":1",
+                "The reply");
     }
 
     static void returnValues(Redis redis) throws IOException {

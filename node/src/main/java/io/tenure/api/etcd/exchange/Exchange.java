@@ -12,6 +12,7 @@ import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.client.logic.value.Result;
 import io.tenure.kv.store.Versions;
+import io.tenure.protocol.Limits;
 import io.tenure.security.Caller;
 import io.tenure.security.Needs;
 import io.tenure.stage.TurnBudget;
@@ -29,10 +30,13 @@ import java.util.function.Supplier;
  * {@link EtcdException}. Once the call is over, no step runs, and whatever still waits keeps little memory alive.
  */
 public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
+    /** A larger response leaves in parts. */
+    public static final int WHOLE_BYTES_MAX = Limits.orShrunk(TurnBudget.TURN_BYTES, 128);
+
     /** Protobuf cannot measure a message of 2 GiB. */
     private static final long HELD_BYTES_MAX = 1 << 30;
 
-    private static final int PART_BYTES = 256 << 10;
+    private static final int PART_BYTES = Limits.orShrunk(256 << 10, 48);
 
     private interface Parts {
         /** Sends the next part of a response, and returns its size. */
@@ -215,7 +219,7 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
 
     /** Sends the response and ends the call. A large one leaves in parts, as fast as the client reads. */
     public void respond(Message response) {
-        FieldDescriptor list = response.getSerializedSize() <= TurnBudget.TURN_BYTES ? null : repeatedField(response);
+        FieldDescriptor list = response.getSerializedSize() <= WHOLE_BYTES_MAX ? null : repeatedField(response);
         if (list == null) {
             call.send(response);
             end(StatusCode.OK, "");

@@ -81,7 +81,7 @@ public final class Ranges {
         // The keys of a large result are only measured, and are read again as the client takes them.
         BooleanSupplier isStreamed = () -> RangeQuery.isInKeyOrder(request)
                 && !request.getRangeEnd().isEmpty()
-                && query.keyBytes() > TurnBudget.TURN_BYTES;
+                && query.keyBytes() > Exchange.WHOLE_BYTES_MAX;
         Predicate<TurnBudget> job = budget -> {
             boolean isDone = query.proceed(budget);
             if (isStreamed.getAsBoolean()) {

@@ -1,5 +1,6 @@
 package io.tenure.api.etcd.watch;
 
+import io.tenure.api.etcd.exchange.Exchange;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.state.Records;
 import io.tenure.kv.store.ChangeOrder;
@@ -53,7 +54,7 @@ final class Round {
         while (start + taken.size() < end) {
             for (KeyChange change : versions.from(start + taken.size())) {
                 // Half of the limit keeps the responses of an ordinary round well below it.
-                boolean isFull = bytes >= TurnBudget.TURN_BYTES / 2
+                boolean isFull = bytes >= Exchange.WHOLE_BYTES_MAX / 2
                         && change.index() > taken.get(taken.size() - 1).index();
                 if (isFull || change.index() > applied) {
                     return Math.min(change.index() - 1, applied);
@@ -87,7 +88,7 @@ final class Round {
         List<Event> wanted = new ArrayList<>(offsets.length);
         long bytes = 0;
         try {
-            for (int i = 0; i < offsets.length && bytes <= TurnBudget.TURN_BYTES; i++) {
+            for (int i = 0; i < offsets.length && bytes <= Exchange.WHOLE_BYTES_MAX; i++) {
                 int at = offsets[i];
                 if (watch.wants(changes.get(at))) {
                     built[at] = built[at] == null ? Records.event(changes.get(at), watch.wantsPrevious) : built[at];
@@ -99,7 +100,7 @@ final class Round {
             return null;
         }
         workBytes += bytes;
-        return bytes > TurnBudget.TURN_BYTES ? null : wanted;
+        return bytes > Exchange.WHOLE_BYTES_MAX ? null : wanted;
     }
 
     /** Returns the work of {@link #eventsOf} and of sending its results, since the last call. */

@@ -1,5 +1,6 @@
 package io.tenure.api.etcd.watch;
 
+import io.tenure.api.etcd.exchange.Exchange;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.api.etcd.state.Headers;
@@ -7,6 +8,7 @@ import io.tenure.api.etcd.state.Records;
 import io.tenure.kv.store.KeyChange;
 import io.tenure.kv.store.RingSearch;
 import io.tenure.kv.store.Versions;
+import io.tenure.protocol.Limits;
 import io.tenure.stage.TurnBudget;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -16,7 +18,7 @@ import java.util.List;
  * Sends a lagging watch its next events, from the ring or a page of older changes. Each response has whole revisions.
  */
 final class WatchReplay {
-    private static final int PART_BYTES = 256 << 10;
+    private static final int PART_BYTES = Limits.orShrunk(256 << 10, 48);
 
     private final Versions versions;
     private final boolean isPage;
@@ -75,10 +77,10 @@ final class WatchReplay {
                 bytes += Records.elementBytes(event);
                 events.add(event);
             }
-            if (bytes > TurnBudget.TURN_BYTES && earlierCount > 0) {
+            if (bytes > Exchange.WHOLE_BYTES_MAX && earlierCount > 0) {
                 events.subList(earlierCount, events.size()).clear();
                 break;
-            } else if (bytes > TurnBudget.TURN_BYTES && events.size() > 1) {
+            } else if (bytes > Exchange.WHOLE_BYTES_MAX && events.size() > 1) {
                 beginLarge(revision, events, bytes);
                 return true;
             }

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 /** Implements the commands that scan all keys, page by page. A pattern's literal prefix narrows the scan. */
 final class Keyspace {
     /** Redis begins with 10, but each page here costs a linearizable read. Clients must accept any number. */
-    private static final int COUNT_DEFAULT = 250;
+    private static final int COUNT_DEFAULT = Limits.orShrunk(250, 2);
 
     private static final ByteString ANY = ByteString.copyFromUtf8("*");
 
