@@ -104,9 +104,12 @@ public record Access(Store store, long revision, User user) {
         if (!keys.isEmpty()) {
             return keys.stream().map(Kv::getKey).allMatch(right);
         }
-        return owner.isEmpty()
-                ? !user.writePrefixes().isEmpty()
-                : store.users().get(owner).writePrefixes().stream()
-                        .allMatch(prefix -> user.mayWrite(Scans.prefix(ByteString.copyFromUtf8(prefix))));
+        if (owner.isEmpty()) {
+            return !user.writePrefixes().isEmpty();
+        }
+        // If the owner may write nothing any more, the lease is only for those who may write everything.
+        List<String> prefixes = store.users().get(owner).writePrefixes();
+        return (prefixes.isEmpty() ? List.of("") : prefixes)
+                .stream().allMatch(prefix -> user.mayWrite(Scans.prefix(ByteString.copyFromUtf8(prefix))));
     }
 }
