@@ -4,7 +4,6 @@ import io.tenure.client.TenureClient;
 import io.tenure.command.CommandOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +37,11 @@ public record KvRun(int exitCode, String out, String err) {
 
     /** Runs kv against the cluster of {@code client}, with that client's timeout and certificate. */
     public static KvRun of(TenureClient client, String... words) {
+        return of(client, new byte[0], words);
+    }
+
+    /** The same with this standard input. */
+    public static KvRun of(TenureClient client, byte[] input, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
         List<String> all = new ArrayList<>(List.of(words));
@@ -50,7 +54,7 @@ public record KvRun(int exitCode, String out, String err) {
         client.credentials().key().ifPresent(file -> environment.put("TENURE_KEY", file.toString()));
         int exitCode = Kv.run(
                 environment,
-                InputStream.nullInputStream(),
+                new ByteArrayInputStream(input),
                 new CommandOutput(out),
                 new PrintWriter(err, true),
                 all.toArray(String[]::new));

@@ -1,6 +1,7 @@
 package io.tenure.cli.history;
 
 import io.tenure.client.KeyChange;
+import io.tenure.protocol.Limits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.function.Function;
  */
 final class ChangeGroup {
     /** The minimum size of a bulk change, which is shown as one row. Smaller groups are listed change by change. */
-    private static final int BULK_CHANGES_MIN = 10;
+    private static final int BULK_CHANGES_MIN = Limits.orShrunk(10, 3);
 
     /** The longest pause between two batches of a command. It allows for a change of leader. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);

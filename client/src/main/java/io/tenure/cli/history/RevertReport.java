@@ -6,6 +6,7 @@ import io.tenure.cli.common.Invocation;
 import io.tenure.cli.keys.KeyAnswers;
 import io.tenure.cli.keys.Spelling;
 import io.tenure.cli.terminal.Progress;
+import io.tenure.protocol.Limits;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.Map;
 
 /** Counts and prints what a revert does with each key. */
 final class RevertReport {
-    private static final int LISTED_MAX = 10;
+    private static final int LISTED_MAX = Limits.orShrunk(10, 2);
 
     /** What happens to a key that differs between the two states. */
     enum Action {

@@ -6,18 +6,24 @@ import com.google.protobuf.ByteString;
 import io.tenure.cli.KvRun;
 import io.tenure.generated.Run;
 import io.tenure.generated.sdk.Grounds;
+import io.tenure.protocol.When;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.reference.Scans;
+import io.tenure.reference.random.Arguments;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -30,6 +36,9 @@ import tools.jackson.databind.ObjectMapper;
 public final class KvCommand {
     static final ObjectMapper JSON = new ObjectMapper();
 
+    /** The value of a step that a later one for the same key replaces, in the same transaction or in another. */
+    static final ByteString REPLACED = Arguments.text("replaced");
+
     /** These fields depend on the time or the node, or repeat the command. */
     private static final Set<String> UNCOMPARED =
             Set.of("node", "term", "index", "ageMillis", "time", "elapsedMillis", "place", "user");
@@ -40,6 +49,7 @@ public final class KvCommand {
     private final List<Object> operands = new ArrayList<>();
     private boolean isHex;
     private boolean isText;
+    private ByteString input = ByteString.EMPTY;
     private KvRun result;
 
     public KvCommand(Run run, String name) {
@@ -54,8 +64,56 @@ public final class KvCommand {
 
     /** Sometimes asks for text, and returns whether it did. */
     boolean drawText() {
-        isText = run.draw().oneIn(3);
+        return drawText(3);
+    }
+
+    boolean drawText(int oneIn) {
+        isText = run.draw().oneIn(oneIn);
         return isText;
+    }
+
+    String name() {
+        return name;
+    }
+
+    boolean isText() {
+        return isText;
+    }
+
+    /** Returns the name of a file with this content, which may be that of standard input. */
+    String file(ByteString content, boolean mayPipe) throws IOException {
+        if (mayPipe && run.draw().oneIn(2)) {
+            input = content;
+            run.say("# The standard input is " + HexFormat.of().formatHex(content.toByteArray()) + " in hex.");
+            return "-";
+        }
+        return Files.write(run.cluster().directory().resolve("input"), content.toByteArray())
+                .toString();
+    }
+
+    /** Names a state by its revision or by a time. Returns its revision, which for a time may be up to the latest. */
+    long state(String option, long revision, long latest) {
+        Times.State state = Times.drawState(run, revision, latest);
+        option(option, state.text());
+        return state.revision();
+    }
+
+    /** Adds the words with which a printed command selects its keys. */
+    KvCommand paste(String selection) {
+        Pattern.compile("'([^']*)'|\\S+").matcher(selection).results().forEach(word -> {
+            isHex |= word.group().equals("--hex");
+            flag(
+                    Objects.requireNonNullElse(word.group(1), word.group()),
+                    !word.group().equals("--hex"));
+        });
+        return this;
+    }
+
+    /** Returns the pattern of a value in a table. A long one may be shown where it differs from another. */
+    String preview(ByteString value) {
+        return value.size() < 40
+                ? Pattern.quote(field(value))
+                : value.size() > 60 ? ".*\\(" + value.size() + " bytes.*\\)" : ".*";
     }
 
     /** Returns bytes as a field of a line of text. */
@@ -71,7 +129,7 @@ public final class KvCommand {
                             case '\t' -> "\\t";
                             case '\r' -> "\\r";
                             default ->
-                                unit < ' ' || (!isUtf8 && unit > '~')
+                                Character.isISOControl(unit) || (!isUtf8 && unit > '~')
                                         ? "\\x%02x".formatted(unit)
                                         : Character.toString(unit);
                         })
@@ -83,12 +141,20 @@ public final class KvCommand {
         if (!value.isValidUtf8()) {
             return HexFormat.of().formatHex(value.toByteArray());
         }
-        return isAlone || value.toStringUtf8().chars().allMatch(unit -> unit >= ' ') ? spell(value) : field(value);
+        return isAlone || value.toStringUtf8().chars().noneMatch(Character::isISOControl) ? spell(value) : field(value);
     }
 
     void requireText(int exitCode, Stream<String> lines) {
         require(exitCode);
         assertThat(result.out()).isEqualTo(lines.map(line -> line + "\n").collect(Collectors.joining()));
+    }
+
+    void requireNumber(String field, long number) {
+        if (isText) {
+            requireText(0, Stream.of(Long.toString(number)));
+        } else {
+            require(0, List.of(object(field, number)));
+        }
     }
 
     public KvCommand add(Object... words) {
@@ -122,7 +188,10 @@ public final class KvCommand {
         } else if (span.equals(Scans.prefix(start))) {
             return start.isEmpty() ? this : add(start);
         }
-        return span.hasEnd() ? option("--start", start).option("--before", span.getEnd()) : option("--start", start);
+        if (span.hasEnd()) {
+            option("--before", span.getEnd());
+        }
+        return start.isEmpty() ? this : option("--start", start);
     }
 
     private Object noted(Object word) {
@@ -142,20 +211,53 @@ public final class KvCommand {
     }
 
     int execute() {
-        List<String> words = new ArrayList<>(List.of(name.split(" ")));
-        flag("--hex", isHex).flag("--output=json", !isText);
-        options.forEach(option -> words.add(option.getKey() + spell(option.getValue())));
-        words.add("--");
-        operands.forEach(word -> words.add(spell(word)));
+        result = again();
+        return result.exitCode();
+    }
+
+    /** Runs the command, but keeps the result of the last {@link #execute}. */
+    KvRun again() {
+        List<String> words = drawWords();
         run.say("kv "
                 + words.stream()
                         .map(word -> word.matches("[\\w/=.-]+") ? word : "'" + word + "'")
                         .collect(Collectors.joining(" ")));
-        result = KvRun.of(name.startsWith("user") ? run.cluster().admin() : run.sdk(), words.toArray(String[]::new));
-        return result.exitCode();
+        return KvRun.of(
+                name.startsWith("user") ? run.cluster().admin() : run.sdk(),
+                input.toByteArray(),
+                words.toArray(String[]::new));
+    }
+
+    /** Draws one of the ways to write the command line. */
+    private List<String> drawWords() {
+        Arguments draw = run.draw();
+        List<String> words =
+                new ArrayList<>(List.of((name.equals("delete") && draw.oneIn(3) ? "del" : name).split(" ")));
+        int afterName = words.size();
+        for (Map.Entry<String, Object> option : options) {
+            String word = option.getKey() + spell(option.getValue());
+            boolean isSplit = word.matches("(?s)--[a-z-]+=[^-].*") && draw.oneIn(2);
+            words.addAll(List.of(word.split("=", isSplit ? 2 : 1)));
+        }
+        words.addAll(isHex ? List.of("--hex") : List.of());
+        List<String> typed = operands.stream().map(this::spell).toList();
+        if (draw.oneIn(3)
+                || name.matches("lock|user.*")
+                || typed.stream().anyMatch(word -> word.matches("(?s)-(?!\\d+\\z).+"))) {
+            words.add("--");
+            words.addAll(typed);
+        } else {
+            words.addAll(draw.oneIn(2) ? afterName : words.size(), typed);
+        }
+        if (!isText) {
+            words.addAll(
+                    draw.oneIn(4) ? 0 : afterName, draw.oneIn(2) ? List.of("-o", "json") : List.of("--output=json"));
+        }
+        return words;
     }
 
     boolean isServed(Grounds grounds, int exitCode) {
+        assertThat(result.err()).doesNotContain(When.FORMS);
         boolean isRefused = exitCode == 1 || exitCode == 5;
         assertThat(
                         isRefused
@@ -237,12 +339,16 @@ public final class KvCommand {
             assertThat(before)
                     .as("the revision before %s, after %s", due, result)
                     .isLessThan(run.newest());
-            Set<ByteString> changed = run.unexplained().stream()
+            Map<ByteString, ByteString> changed = run.unexplained().stream()
                     .filter(change -> change.revision() == before + 1)
-                    .map(change -> ByteString.copyFrom(change.keyBytes()))
-                    .collect(Collectors.toSet());
-            List<KeyStep> part =
-                    due.stream().filter(step -> changed.contains(step.getKey())).toList();
+                    .collect(Collectors.toMap(
+                            change -> ByteString.copyFrom(change.keyBytes()),
+                            change -> ByteString.copyFrom(change.valueBytes())));
+            List<KeyStep> part = due.stream()
+                    .filter(step -> changed.containsKey(step.getKey()))
+                    .filter(step -> step.getValue().equals(REPLACED)
+                            || !changed.get(step.getKey()).equals(REPLACED))
+                    .toList();
             assertThat(due.removeAll(part))
                     .as("%s has a change of %s", due, changed)
                     .isTrue();

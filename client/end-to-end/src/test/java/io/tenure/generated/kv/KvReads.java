@@ -1,8 +1,10 @@
 package io.tenure.generated.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.WatchPosition;
 import io.tenure.client.logic.value.PositionToken;
 import io.tenure.generated.Call;
 import io.tenure.generated.Cluster;
@@ -13,8 +15,9 @@ import io.tenure.generated.sdk.SdkWatch;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
-import io.tenure.protocol.proto.PastChange;
 import io.tenure.reference.Scans;
+import io.tenure.reference.random.Arguments;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -31,9 +34,9 @@ public final class KvReads {
             new Call("kv ttl", 1, KvReads::timeToLive),
             new Call("kv scan", 3, KvReads::scan),
             new Call("kv watch", 2, KvReads::watch),
-            new Call("kv history", 3, KvReads::history));
+            new Call("kv history", 3, History::draw));
 
-    private static final int HISTORY_ROWS_DEFAULT = 20;
+    private static final long LEASE_SLACK_MILLIS = 600_000;
 
     private KvReads() {}
 
@@ -42,12 +45,33 @@ public final class KvReads {
                 "key", key, "found", version.hasValue(), "value", valueOf(version), "revision", version.getRevision());
     }
 
-    private static ByteString valueOf(KeyVersion version) {
+    static ByteString valueOf(KeyVersion version) {
         return version.hasValue() ? version.getValue() : null;
     }
 
-    private static String leaseOf(long id) {
+    static String leaseOf(long id) {
         return id == 0 ? null : "%016x".formatted(id);
+    }
+
+    /** Draws a range, and prefers one that the user may read and in which something has happened. */
+    static KeySpan drawSpan(Run run) {
+        Arguments draw = run.draw();
+        KeySpan span = draw.oneIn(12) ? Scans.between(ByteString.EMPTY, draw.key()) : draw.span();
+        boolean isDull = !run.user().mayRead(span)
+                || run.model().history(span, run.historyStart(), run.present()).isEmpty();
+        return isDull && !draw.oneIn(4) ? drawSpan(run) : span;
+    }
+
+    /** Requires the TTL that is left of a key now. */
+    static void requireTtl(Run run, KeyState key, long millis) {
+        assertThat(millis)
+                .as("the TTL of %s", key)
+                .isCloseTo(
+                        SdkReads.leftMillis(run, key.getVersion()),
+                        within(
+                                key.getVersion().getLease() == 0
+                                        ? run.slackMillis(List.of(key.getKey()))
+                                        : LEASE_SLACK_MILLIS));
     }
 
     private static void drawMode(Run run, KvCommand command) {
@@ -59,13 +83,15 @@ public final class KvReads {
     /** Draws a read mode or a past state, and returns the revision that is read. */
     private static long drawState(Run run, KvCommand command) {
         long revision = run.draw().revision();
-        switch (run.draw().random().nextInt(6)) {
+        switch (run.draw().random().nextInt(7)) {
             case 0, 1 -> {
-                command.option("--at", revision);
-                return revision;
+                return command.state("--at", revision, run.present());
             }
             case 2 -> command.option("--at", "now");
             case 3 -> command.option("--max-staleness", "2s");
+            case 4 ->
+                command.flag("--read=session", true)
+                        .flag("--since=" + run.present(), command.name().equals("get"));
             default -> drawMode(run, command);
         }
         return run.present();
@@ -79,11 +105,17 @@ public final class KvReads {
         KeyVersion version = run.model().version(key, revision);
         boolean isText = command.drawText();
         boolean showsRevision = command.drawFlag("--revision", 3);
-        boolean isRaw = !isText && command.drawFlag("--raw", 3);
+        boolean isRaw = command.drawFlag("--raw", 3);
         int exitCode = isRequired && !version.hasValue() ? 4 : 0;
         // Some ways to read refuse to print bytes as text, and the others print hex digits.
         if (!command.run(Grounds.ofPast(run, Scans.only(key), revision)
-                .orGone(false, isText && !version.getValue().isValidUtf8()))) {
+                .orGone(false, isText && !isRaw && !version.getValue().isValidUtf8()))) {
+            return;
+        } else if (isText && isRaw) {
+            command.require(exitCode);
+            assertThat(command.result().out())
+                    .isEqualTo((showsRevision && exitCode == 0 ? version.getRevision() + "\n" : "")
+                            + new String(version.getValue().toByteArray(), StandardCharsets.UTF_8));
             return;
         } else if (isText) {
             command.requireText(
@@ -129,18 +161,27 @@ public final class KvReads {
         ByteString key = run.draw().oneIn(3) ? run.draw().key() : run.draw().presentKey();
         KeyVersion version = run.draw().version(key);
         KvCommand command = new KvCommand(run, "ttl").maybeHex().add(key);
-        if (command.run(Grounds.ofKeys(run, List.of(key)))) {
+        boolean isText = command.drawText();
+        if (!command.run(Grounds.ofKeys(run, List.of(key)))) {
+            return;
+        }
+        JsonNode printed = command.lines().getFirst();
+        long millis = (isText ? printed : printed.get("ttlMillis")).asLong();
+        if (isText) {
+            command.requireNumber("ttlMillis", millis);
+        } else {
             command.require(0, List.of(command.object("lease", leaseOf(version.getLease()))), "ttlMillis");
-            long left = SdkReads.leftMillis(run, version);
-            assertThat(command.lines().getFirst().get("ttlMillis").asLong())
-                    .matches(
-                            millis -> left == 0 ? millis == (version.hasValue() ? -1 : -2) : Run.isAbout(millis, left),
-                            "the TTL of " + version);
+        }
+        if (version.getDeadlineMillis() == 0) {
+            assertThat(millis).isEqualTo(version.hasValue() ? -1 : -2);
+        } else {
+            requireTtl(
+                    run, KeyState.newBuilder().setKey(key).setVersion(version).build(), millis);
         }
     }
 
     private static void scan(Run run) {
-        KeySpan span = run.draw().span();
+        KeySpan span = drawSpan(run);
         KvCommand command = new KvCommand(run, "scan").maybeHex().select(span);
         long revision = drawState(run, command);
         List<KeyState> keys = Scans.all(run.model(), span, revision);
@@ -148,9 +189,11 @@ public final class KvReads {
         boolean isKeysOnly = command.drawFlag("--keys-only", 4);
         boolean isCount = command.drawFlag("--count", 6);
         int limit = isCount ? Integer.MAX_VALUE : drawLimit(run, command, Integer.MAX_VALUE);
-        boolean isText = !isCount && command.drawText();
+        boolean isText = command.drawText();
         boolean isServed = command.run(Grounds.ofPast(run, span, revision));
-        if (isServed && isText) {
+        if (isServed && isCount) {
+            command.requireNumber("count", keys.size());
+        } else if (isServed && isText) {
             command.requireText(
                     0,
                     keys.stream()
@@ -164,24 +207,22 @@ public final class KvReads {
         } else if (isServed) {
             command.require(
                     0,
-                    isCount
-                            ? List.of(command.object("count", keys.size()))
-                            : keys.stream()
-                                    .limit(limit)
-                                    .map(key -> command.object(
-                                            "key",
-                                            key.getKey(),
-                                            "value",
-                                            isKeysOnly ? null : key.getVersion().getValue(),
-                                            "revision",
-                                            key.getVersion().getRevision(),
-                                            "lease",
-                                            leaseOf(key.getVersion().getLease())))
-                                    .toList());
+                    keys.stream()
+                            .limit(limit)
+                            .map(key -> command.object(
+                                    "key",
+                                    key.getKey(),
+                                    "value",
+                                    isKeysOnly ? null : key.getVersion().getValue(),
+                                    "revision",
+                                    key.getVersion().getRevision(),
+                                    "lease",
+                                    leaseOf(key.getVersion().getLease())))
+                            .toList());
         }
     }
 
-    private static int drawLimit(Run run, KvCommand command, int otherwise) {
+    static int drawLimit(Run run, KvCommand command, int otherwise) {
         if (run.draw().oneIn(2)) {
             return otherwise;
         }
@@ -192,113 +233,69 @@ public final class KvReads {
 
     /** It lists the keys, or resumes from a position until it has printed all changes since then. */
     private static void watch(Run run) {
-        KeySpan span = run.draw().span();
+        KeySpan span = drawSpan(run);
         KvCommand command = new KvCommand(run, "watch").maybeHex().select(span);
         long after = Math.max(run.historyStart(), run.draw().revision());
         List<KeyState> changes = SdkWatch.changes(run, span, after, run.present());
-        boolean lists = changes.isEmpty();
+        boolean lists = changes.isEmpty() || run.draw().oneIn(5);
         if (lists) {
             command.flag("--list", true).option("--for", "1ms");
         } else {
             command.option("--from", PositionToken.of(after, 0)).option("--changes", changes.size());
         }
-        if (command.run(Grounds.ofSpan(run, span))) {
-            List<Map<String, Object>> lines = new ArrayList<>();
-            for (KeyState key : lists ? Scans.all(run.model(), span, run.present()) : changes) {
-                KeyVersion version = key.getVersion();
-                lines.add(command.object(
-                        "type",
-                        version.hasValue() ? "SET" : "DELETE",
-                        "key",
-                        key.getKey(),
-                        "value",
-                        valueOf(version),
-                        "revision",
-                        version.getRevision(),
-                        "lease",
-                        leaseOf(version.getLease()),
-                        "expired",
-                        key.getExpired() ? true : null));
-            }
-            if (lists) {
-                lines.addFirst(command.object("type", "RESYNC"));
-                lines.addLast(command.object("type", "SYNCED"));
-            }
-            command.require(0, lines);
-            for (int i = 0; i < changes.size(); i++) {
-                long place =
-                        PositionToken.parse(command.lines().get(i).get("place").asString());
-                long revision = changes.get(i).getVersion().getRevision();
-                long next =
-                        i + 1 < changes.size() ? changes.get(i + 1).getVersion().getRevision() : run.newest() + 1;
-                assertThat(place).as("the place of line %d", i).isBetween(Math.min(revision, next - 1), next - 1);
-            }
+        boolean isText = command.drawText();
+        if (!command.run(Grounds.ofSpan(run, span))) {
+            return;
         }
-    }
-
-    private static void history(Run run) {
-        KeySpan span = run.draw().span();
-        KvCommand command = new KvCommand(run, "history").maybeHex().select(span);
-        boolean hasUntil = run.draw().oneIn(2);
-        boolean hasSince = run.draw().oneIn(2);
-        long until = hasUntil ? Math.max(run.historyStart() + 1, run.draw().revision()) : run.newest();
-        long since = hasSince ? Math.min(until - 1, run.draw().revision()) : 0;
-        command.flag("--until=" + until, hasUntil)
-                .flag("--since=" + since, hasSince)
-                .drawFlag("--each", 4);
-        boolean isDeletedOnly = command.drawFlag("--deleted", 4);
-        int limit = drawLimit(run, command, hasSince ? Integer.MAX_VALUE : HISTORY_ROWS_DEFAULT);
-        if (!command.run(Grounds.ofSpan(run, span).orInvalid(until > run.newest()))) {
+        List<KeyState> keys = lists ? Scans.all(run.model(), span, run.present()) : changes;
+        if (isText) {
+            Stream<String> lines = keys.stream()
+                    .map(key -> key.getVersion().hasValue()
+                            ? "SET\t" + command.field(key.getKey()) + "\t"
+                                    + command.field(key.getVersion().getValue())
+                            : "DEL\t" + command.field(key.getKey()));
+            command.requireText(
+                    0, lists ? Stream.concat(Stream.concat(Stream.of("RESYNC"), lines), Stream.of("SYNCED")) : lines);
             return;
         }
         List<Map<String, Object>> lines =
-                run.model().history(span, Math.max(since, run.historyStart()), until).reversed().stream()
-                        .filter(change -> !isDeletedOnly || change.getKind() == PastChange.Kind.DELETED)
-                        .limit(limit)
-                        .map(change -> line(command, change))
-                        .collect(Collectors.toCollection(ArrayList::new));
-        // Whether the value before these changes can be read depends on where the history begins.
-        for (JsonNode line : command.lines()) {
-            if (line.get("change").asString().equals("earlier")) {
-                long revision = line.get("revision").asLong();
-                KeyVersion version = run.model().version(span.getStart(), revision);
-                lines.add(command.object(
-                        "revision",
-                        revision,
-                        "change",
-                        "earlier",
-                        "key",
-                        span.getStart(),
-                        "value",
-                        valueOf(version),
-                        "hasTtl",
-                        version.getDeadlineMillis() != 0,
-                        "lease",
-                        leaseOf(version.getLease())));
-            }
+                keys.stream().map(key -> event(command, key)).collect(Collectors.toCollection(ArrayList::new));
+        if (lists) {
+            lines.addFirst(command.object("type", "RESYNC"));
+            lines.addLast(command.object("type", "SYNCED"));
         }
         command.require(0, lines);
+        List<String> places = command.lines().stream()
+                .map(line -> line.get("place").asString())
+                .toList();
+        if (lists) {
+            assertThat(places.subList(0, keys.size() + 1)).containsOnly(WatchPosition.START.toString());
+            assertThat(run.model().history(span, PositionToken.parse(places.getLast()), run.newest()))
+                    .isEmpty();
+        }
+        for (int i = 0; !lists && i < changes.size(); i++) {
+            long revision = changes.get(i).getVersion().getRevision();
+            long next = i + 1 < changes.size() ? changes.get(i + 1).getVersion().getRevision() : run.newest() + 1;
+            assertThat(PositionToken.parse(places.get(i)))
+                    .as("the place of line %d", i)
+                    .isBetween(Math.min(revision, next - 1), next - 1);
+        }
     }
 
-    private static Map<String, Object> line(KvCommand command, PastChange change) {
-        String kind = switch (change.getKind()) {
-            case WRITTEN -> "set";
-            case DELETED -> "deleted";
-            case EXPIRED -> "expired";
-            default -> "ttl";
-        };
+    private static Map<String, Object> event(KvCommand command, KeyState key) {
+        KeyVersion version = key.getVersion();
         return command.object(
-                "revision",
-                change.getRevision(),
-                "change",
-                kind,
+                "type",
+                version.hasValue() ? "SET" : "DELETE",
                 "key",
-                change.getKey(),
+                key.getKey(),
                 "value",
-                kind.equals("set") ? change.getValue() : null,
-                "hasTtl",
-                change.getDeadlineMillis() != 0,
+                valueOf(version),
+                "revision",
+                version.getRevision(),
                 "lease",
-                leaseOf(change.getLease()));
+                leaseOf(version.getLease()),
+                "expired",
+                key.getExpired() ? true : null);
     }
 }

@@ -22,9 +22,12 @@ import io.tenure.reference.random.Arguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -46,6 +49,12 @@ public final class KvTransfers {
             List.of("**/c", "c"),
             List.of("x*", "x.*"));
 
+    private enum Format {
+        LINES,
+        CONSUL,
+        ETCD
+    }
+
     private KvTransfers() {}
 
     /** Whether a key has, or had, so little time left that it may count as expired. */
@@ -54,15 +63,15 @@ public final class KvTransfers {
     }
 
     private static void exportLines(Run run) {
-        KeySpan span = Stream.generate(run.draw()::span)
+        KeySpan span = Stream.generate(() -> KvReads.drawSpan(run))
                 .filter(each -> each.getStart().isValidUtf8() && each.getEnd().isValidUtf8())
                 .findFirst()
                 .orElseThrow();
         long past = run.draw().revision();
         boolean isPast = run.draw().oneIn(2)
                 && Scans.all(run.model(), span, past).stream().noneMatch(key -> endsSoon(run, key.getVersion()));
-        long revision = isPast ? past : run.present();
-        KvCommand command = new KvCommand(run, "export").select(span).flag("--at=" + past, isPast);
+        KvCommand command = new KvCommand(run, "export").select(span);
+        long revision = isPast ? command.state("--at", past, past) : run.present();
         if (command.run(Grounds.ofPast(run, span, revision))) {
             List<KeyState> keys = Scans.all(run.model(), span, revision);
             command.require(
@@ -79,6 +88,12 @@ public final class KvTransfers {
                 long left = SdkReads.leftMillis(run, keys.get(i).getVersion());
                 assertThat(command.lines().get(i).path("ttlMillis").asLong(0))
                         .matches(millis -> left == 0 ? millis == 0 : Run.isAbout(millis, left), "about " + left);
+                if (!isPast && left != 0) {
+                    KvReads.requireTtl(
+                            run,
+                            keys.get(i),
+                            command.lines().get(i).get("ttlMillis").asLong());
+                }
             }
         }
     }
@@ -86,8 +101,14 @@ public final class KvTransfers {
     /** Each prefix keeps its directory, so an export also changes and removes the files of an earlier one. */
     private static void exportFiles(Run run) throws IOException {
         String prefix = run.draw().pick(FOLDERS);
-        Path directory = run.cluster().directory().resolve("exported-" + run.historyStart() + prefix.replace('/', '-'));
+        boolean hasModes = run.draw().oneIn(3);
+        Path directory = run.cluster()
+                .directory()
+                .resolve("exported-" + run.historyStart() + prefix.replace('/', '-') + hasModes);
         KvCommand command = new KvCommand(run, "export").flag(prefix, true).option("--dir", directory);
+        List.of("640", "?=604", "1=755").forEach(mode -> command.flag("--mode=" + mode, hasModes));
+        boolean isText = command.drawText();
+        Map<String, ByteString> before = shownFiles(directory);
         KeySpan span = Scans.prefix(text(prefix));
         int exitCode = command.execute();
         if (!command.isServed(Grounds.ofSpan(run, span), exitCode == 1 ? 0 : exitCode)) {
@@ -105,16 +126,52 @@ public final class KvTransfers {
                                 .noneMatch(other ->
                                         other.getKey().startsWith(key.getKey().concat(text("/")))))
                 .toList();
-        command.require(files.size() == keys.size() ? 0 : 1);
-        Path shown = directory.resolve("..data");
-        try (Stream<Path> found = Files.exists(shown) ? Files.walk(shown.toRealPath()) : Stream.empty()) {
-            assertThat(found.filter(Files::isRegularFile)).hasSameSizeAs(files);
-        }
+        Map<String, ByteString> after = new TreeMap<>();
         for (KeyState file : files) {
-            assertThat(directory.resolve(
-                            FileNames.path(file.getKey().toStringUtf8().substring(prefix.length()))))
-                    .hasBinaryContent(file.getVersion().getValue().toByteArray());
+            String name = file.getKey().toStringUtf8().substring(prefix.length());
+            Path path = directory.resolve(FileNames.path(name));
+            after.put(FileNames.path(name).toString(), file.getVersion().getValue());
+            assertThat(path).hasBinaryContent(file.getVersion().getValue().toByteArray());
+            String mode = name.matches("(?s)(.*/)?1(/.*)?")
+                    ? "rwxr-xr-x"
+                    : name.matches("(?s)(.*/)?[^/](/.*)?") ? "rw----r--" : "rw-r-----";
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                    .as(name)
+                    .isEqualTo(hasModes ? mode : "rw-------");
         }
+        assertThat(shownFiles(directory)).isEqualTo(after);
+        long changed = Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .distinct()
+                .filter(name -> !Objects.equals(before.get(name), after.get(name)))
+                .count();
+        int skipped = keys.size() - files.size();
+        if (isText) {
+            command.requireText(
+                    Math.min(skipped, 1),
+                    Stream.of(counted(files.size(), "file") + ", " + changed + " changed"
+                            + (skipped > 0 ? ", " + skipped + " skipped" : "")));
+        } else {
+            command.require(
+                    Math.min(skipped, 1),
+                    List.of(command.object("files", files.size(), "changed", changed, "skipped", skipped)));
+        }
+    }
+
+    private static String counted(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    private static Map<String, ByteString> shownFiles(Path directory) throws IOException {
+        Map<String, ByteString> files = new TreeMap<>();
+        if (Files.exists(directory.resolve("..data"))) {
+            Path shown = directory.resolve("..data").toRealPath();
+            try (Stream<Path> found = Files.walk(shown)) {
+                for (Path file : found.filter(Files::isRegularFile).toList()) {
+                    files.put(shown.relativize(file).toString(), ByteString.copyFrom(Files.readAllBytes(file)));
+                }
+            }
+        }
+        return files;
     }
 
     /** The keys are those of one folder, and the source has them with or without that. */
@@ -123,57 +180,116 @@ public final class KvTransfers {
         ByteString folder = text(draw.prefix());
         KeySpan span = Scans.prefix(folder);
         boolean hasPrefix = draw.oneIn(3);
-        boolean isOfConsul = draw.oneIn(4);
+        Format format = draw.pick(List.of(Format.LINES, Format.LINES, Format.CONSUL, Format.ETCD));
         KvCommand command = new KvCommand(run, "import").flag("--prefix=" + folder.toStringUtf8(), hasPrefix);
         List<KeyStep> steps = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         for (ByteString key : Stream.generate(draw::key)
                 .limit(12)
                 .distinct()
-                .filter(key ->
-                        key.startsWith(folder) && key.size() > folder.size() && (key.isValidUtf8() || !isOfConsul))
+                .filter(key -> key.startsWith(folder)
+                        && key.size() > folder.size()
+                        && (key.isValidUtf8() || format != Format.CONSUL))
                 .limit(draw.oneIn(2) ? 1 : 12)
                 .toList()) {
             KeyStep.Builder set = Typed.set(key, draw.value());
-            Long ttl = isOfConsul || draw.oneIn(2)
-                    ? null
-                    : set.setMillisFromNow(draw.ttlMillis()).getMillisFromNow();
-            ByteString name = key.substring(hasPrefix ? folder.size() : 0);
+            if (format == Format.LINES && draw.oneIn(2)) {
+                set.setMillisFromNow(draw.ttlMillis());
+            }
             steps.add(set.build());
-            lines.add(KvCommand.JSON.writeValueAsString(
-                    isOfConsul
-                            ? command.object(
-                                    "key",
-                                    name,
-                                    "flags",
-                                    0,
-                                    "value",
-                                    set.getValue().toByteArray())
-                            : command.object("key", name, "value", set.getValue(), "ttlMillis", ttl)));
+            lines.add(entry(command, format, key.substring(hasPrefix ? folder.size() : 0), set.build()));
         }
         if (steps.isEmpty()
                 || (!run.user().mayWrite(span)
                         && steps.stream().anyMatch(step -> run.user().mayWrite(step.getKey())))) {
             return;
         }
-        command.add(Files.writeString(
-                run.cluster().directory().resolve("import.json"),
-                isOfConsul ? lines.toString() : String.join("\n", lines) + "\n"));
+        if (format == Format.LINES && draw.oneIn(3)) {
+            int at = draw.random().nextInt(steps.size());
+            KeyStep replaced =
+                    Typed.set(steps.get(at).getKey(), KvCommand.REPLACED).build();
+            at = draw.random().nextInt(at + 1);
+            steps.add(at, replaced);
+            lines.add(at, entry(command, format, replaced.getKey().substring(hasPrefix ? folder.size() : 0), replaced));
+        }
+        boolean hasLeased = format == Format.ETCD && draw.oneIn(2);
+        if (hasLeased) {
+            lines.add(draw.random().nextInt(lines.size() + 1), "{\"key\":\"Yw==\",\"value\":\"dg==\",\"lease\":7}");
+        }
+        boolean looksKeysOnly = format == Format.ETCD
+                && !command.drawFlag("--allow-empty-values", 2)
+                && !hasLeased
+                && steps.stream().allMatch(step -> step.getValue().isEmpty());
+        Grounds grounds = grounds(run, span, steps).orInvalid(looksKeysOnly);
+        // Only a file is checked before the first write.
+        command.add(command.file(text(content(draw, format, lines)), !grounds.isInvalid()))
+                .drawText();
         boolean isDryRun = run.user().mayWrite(span) && command.drawFlag("--dry-run", 5);
-        if (command.run(grounds(run, span, steps))) {
-            List<KeyStep> existing = steps.stream()
-                    .filter(step -> draw.version(step.getKey()).hasValue())
-                    .toList();
-            long different = existing.stream()
-                    .filter(step -> !draw.version(step.getKey()).getValue().equals(step.getValue()))
-                    .count();
+        if (command.run(grounds)) {
+            checkSummary(draw, command, steps, hasLeased, isDryRun);
+            if (!isDryRun) {
+                command.expectInParts(steps);
+                Revert.maybeUndo(run, command, span);
+            }
+        }
+    }
+
+    private static String content(Arguments draw, Format format, List<String> lines) {
+        return switch (format) {
+            case LINES -> String.join(draw.oneIn(4) ? "\r\n" : "\n", lines) + (draw.oneIn(4) ? "" : "\n");
+            case CONSUL -> lines.toString();
+            case ETCD -> "{\"header\":{\"revision\":9},\"kvs\":" + lines + ",\"count\":" + lines.size() + "}";
+        };
+    }
+
+    private static String entry(KvCommand command, Format format, ByteString name, KeyStep set) {
+        byte[] value = set.getValue().toByteArray();
+        return KvCommand.JSON.writeValueAsString(
+                switch (format) {
+                    case LINES ->
+                        command.object(
+                                "key",
+                                name,
+                                "value",
+                                set.getValue(),
+                                "ttlMillis",
+                                set.hasMillisFromNow() ? set.getMillisFromNow() : null);
+                    case CONSUL -> command.object("key", name, "flags", 0, "value", value);
+                    case ETCD ->
+                        command.object(
+                                "key", name.toByteArray(), "value", value.length == 0 ? null : value, "version", 1);
+                });
+    }
+
+    private static void checkSummary(
+            Arguments draw, KvCommand command, List<KeyStep> steps, boolean hasLeased, boolean isDryRun) {
+        List<KeyStep> existing = steps.stream()
+                .filter(step -> draw.version(step.getKey()).hasValue())
+                .toList();
+        long different = existing.stream()
+                .filter(step -> !draw.version(step.getKey()).getValue().equals(step.getValue()))
+                .count();
+        if (steps.stream().anyMatch(step -> step.getValue().equals(KvCommand.REPLACED))) {
+            // Whether a repeated key counts as overwritten depends on the batches.
+            command.require(0);
+            assertThat(command.result().out()).containsPattern("import(ed)?(\":| )" + steps.size() + "\\b");
+        } else if (command.isText()) {
+            command.require(0);
+            assertThat(command.result().out())
+                    .matches((isDryRun ? "would import " : "imported ") + counted(steps.size(), "key") + "[; ].*\n"
+                            + (existing.isEmpty()
+                                    ? ""
+                                    : ".* " + counted(existing.size(), "existing key") + "; " + different
+                                            + " had a different value.*\n")
+                            + (hasLeased ? "skipped 1 key with an etcd lease.*\n" : ""));
+        } else {
             command.require(
                     0,
                     List.of(command.object(
                             "imported",
                             steps.size(),
                             "skipped",
-                            Map.of(),
+                            hasLeased ? Map.of("lease", 1) : Map.of(),
                             "overwritten",
                             existing.size(),
                             "different",
@@ -182,10 +298,6 @@ public final class KvTransfers {
                             0,
                             "dryRun",
                             isDryRun)));
-            if (!isDryRun) {
-                command.expectInParts(steps);
-                Revert.maybeUndo(run, command, span);
-            }
         }
     }
 
@@ -217,6 +329,7 @@ public final class KvTransfers {
                 Files.write(directory.resolve(name), files.getLast().getValue().toByteArray());
             }
         }
+        Files.writeString(Files.createDirectories(directory.resolve("b/.git")).resolve("config"), "left out");
         return command.drawFlag("--include=.h*", 6) ? files : files.subList(1, files.size());
     }
 
@@ -266,35 +379,67 @@ public final class KvTransfers {
         boolean mayBeDenied = !isDryRun
                 && !steps.isEmpty()
                 && others.stream().anyMatch(key -> !run.user().mayWrite(key.getKey()));
+        boolean isText = !mayNeedParts && command.drawText();
         if (!command.run(Grounds.ofSpan(run, span)
                 .orDenied(mayBeDenied || (!isDryRun && verdict.isDenied()))
                 .orInvalid(grounds(run, span, files).isInvalid() || (verdict.isInvalid() && !allowsParts))
                 .orGone(false, mayNeedParts && !allowsParts))) {
             return;
         }
-        command.require(
-                0,
-                List.of(command.object(
-                        "add",
-                        names(added),
-                        "change",
-                        names(changed),
-                        "delete",
-                        names(deleted),
-                        "unchanged",
-                        files.size() - added.size() - changed.size(),
-                        "keptWithTtl",
-                        others.stream()
-                                .filter(key -> key.getVersion().getDeadlineMillis() != 0)
-                                .count(),
-                        "atomic",
-                        !verdict.isInvalid(),
-                        "dryRun",
-                        isDryRun)),
-                mayNeedParts ? "atomic" : "");
+        int unchanged = files.size() - added.size() - changed.size();
+        long kept = others.stream()
+                .filter(key -> key.getVersion().getDeadlineMillis() != 0)
+                .count();
+        if (isText) {
+            String summary = "%s%d added, %d changed, %d deleted, %d unchanged%s"
+                    .formatted(
+                            isDryRun ? "dry run, nothing was written: " : "",
+                            added.size(),
+                            changed.size(),
+                            deleted.size(),
+                            unchanged,
+                            kept > 0 ? ", " + kept + " with a TTL kept" : "");
+            command.require(0);
+            assertThat(command.result().out().lines())
+                    .endsWith(summary)
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.concat(differences(draw, command, steps), Stream.of(summary))
+                                    .toList());
+        } else {
+            command.require(
+                    0,
+                    List.of(command.object(
+                            "add",
+                            names(added),
+                            "change",
+                            names(changed),
+                            "delete",
+                            names(deleted),
+                            "unchanged",
+                            unchanged,
+                            "keptWithTtl",
+                            kept,
+                            "atomic",
+                            !verdict.isInvalid(),
+                            "dryRun",
+                            isDryRun)),
+                    mayNeedParts ? "atomic" : "");
+        }
         if (!isDryRun && !steps.isEmpty()) {
             expectImport(run, command, whole, span);
         }
+    }
+
+    private static Stream<String> differences(Arguments draw, KvCommand command, List<KeyStep> steps) {
+        return steps.stream().map(step -> {
+            KeyVersion old = draw.version(step.getKey());
+            return "%s\t%s\t%d -> %d bytes"
+                    .formatted(
+                            step.getKind() == StepKind.DELETE ? "delete" : old.hasValue() ? "change" : "add",
+                            command.field(step.getKey()),
+                            old.getValue().size(),
+                            step.getValue().size());
+        });
     }
 
     private static List<KeyStep> pruned(List<KeyState> withoutFile, Predicate<ByteString> isSpared) {
@@ -305,7 +450,9 @@ public final class KvTransfers {
     }
 
     private static void expectImport(Run run, KvCommand command, TransactionRequest whole, KeySpan span) {
-        if (command.lines().getFirst().get("atomic").asBoolean()) {
+        if (command.isText()
+                ? !run.evaluate(whole).isInvalid()
+                : command.lines().getFirst().get("atomic").asBoolean()) {
             run.expect(whole);
         } else {
             command.expectInParts(whole.getStepsList());

@@ -5,6 +5,7 @@ import static io.tenure.generated.sdk.Typed.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.cli.KvRun;
 import io.tenure.generated.Call;
 import io.tenure.generated.Cluster;
 import io.tenure.generated.Run;
@@ -15,6 +16,7 @@ import io.tenure.generated.sdk.Typed;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
@@ -27,7 +29,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,10 +45,6 @@ public final class KvWrites {
             new Call("kv lock", 1, KvWrites::lock));
 
     private KvWrites() {}
-
-    private static String drawTime(Arguments draw, long millis) {
-        return draw.pick(List.of(millis + "ms", millis / 1000 + "s", millis / 60_000 + "m", millis / 3_600_000 + "h"));
-    }
 
     /** Sometimes adds the option for a condition, which applies to the key of each step. */
     private static void drawCondition(Run run, KvCommand command, TransactionRequest.Builder txn) {
@@ -67,11 +64,7 @@ public final class KvWrites {
         KeyStep.Builder set = Typed.set(run.draw().key(), run.draw().value());
         KvCommand command = new KvCommand(run, "set").maybeHex().add(set.getKey());
         if (run.draw().oneIn(4)) {
-            command.option(
-                            "--file",
-                            Files.write(
-                                    run.cluster().directory().resolve("value"),
-                                    set.getValue().toByteArray()))
+            command.option("--file", command.file(set.getValue(), true))
                     .flag("--raw", !set.getValue().isValidUtf8());
         } else {
             command.add(set.getValue());
@@ -79,7 +72,7 @@ public final class KvWrites {
         if (run.draw().oneIn(2)) {
             command.option(
                     "--ttl",
-                    drawTime(
+                    Times.drawDuration(
                             run.draw(),
                             set.setMillisFromNow(run.draw().ttlMillis()).getMillisFromNow()));
         }
@@ -90,8 +83,7 @@ public final class KvWrites {
                 || !set.getKey().isValidUtf8()
                 || !set.getValue().isValidUtf8()) {
             check(run, command, txn);
-        } else if (command.run(Grounds.of(run.evaluate(txn.build())))) {
-            run.expect(txn.build());
+        } else if (send(run, command, txn.build()) != null && !command.isText()) {
             command.require(0, List.of(command.object("key", set.getKey(), "outcome", "done")));
         }
     }
@@ -107,29 +99,13 @@ public final class KvWrites {
         check(run, command, txn);
     }
 
-    /** With a request ID, the repeated command must add nothing. */
     private static void add(Run run) {
         KeyStep.Builder add =
                 step(StepKind.ADD, run.draw().key()).setAmount(run.draw().amount());
-        Supplier<KvCommand> commands = () -> add.getAmount() == 1
-                ? new KvCommand(run, "add").add(add.getKey())
-                : new KvCommand(run, "add").add(add.getKey(), add.getAmount());
+        KvCommand command = new KvCommand(run, "add").maybeHex().add(add.getKey());
         TransactionRequest.Builder txn = only(add);
-        long session = run.draw().oneIn(3) ? SdkWrites.openSession(run) : 0;
-        if (session == 0 || run.evaluate(txn.build()).isRefused()) {
-            KvCommand command = commands.get().maybeHex();
-            drawCondition(run, command, txn);
-            check(run, command, txn);
-            return;
-        }
-        String id = session + "." + run.newest() + ".2";
-        KvCommand first = commands.get().option("--ask", id);
-        if (check(run, first, txn)) {
-            KvCommand again = commands.get().option("--ask", id);
-            again.execute();
-            assertThat(again.lines().getFirst().at("/results/0/sum"))
-                    .isEqualTo(first.lines().getFirst().at("/results/0/sum"));
-        }
+        drawCondition(run, command, txn);
+        check(run, add.getAmount() == 1 ? command : command.add(add.getAmount()), txn);
     }
 
     private static void expire(Run run) {
@@ -138,7 +114,7 @@ public final class KvWrites {
                 run.draw().oneIn(4) ? run.draw().key() : run.draw().presentKey());
         String time = run.draw().oneIn(3)
                 ? "never"
-                : drawTime(
+                : Times.drawDuration(
                         run.draw(),
                         expire.setMillisFromNow(run.draw().ttlMillis()).getMillisFromNow());
         KvCommand command = new KvCommand(run, "expire").maybeHex().add(expire.getKey(), time);
@@ -171,38 +147,76 @@ public final class KvWrites {
             }
         }
         for (KeyStep step : txn.getStepsList()) {
-            command.add(step.getKind().name().toLowerCase(Locale.ROOT), step.getKey());
+            String verb = step.getKind().name();
+            command.add(
+                    run.draw().oneIn(4) ? verb.replace("DELETE", "del") : verb.toLowerCase(Locale.ROOT), step.getKey());
             switch (step.getKind()) {
                 case SET, APPEND -> command.add(step.getValue());
                 case ADD -> command.add(step.getAmount());
                 case EXPIRE ->
-                    command.add(step.hasMillisFromNow() ? drawTime(run.draw(), step.getMillisFromNow()) : "never");
+                    command.add(
+                            step.hasMillisFromNow()
+                                    ? Times.drawDuration(run.draw(), step.getMillisFromNow())
+                                    : "never");
                 default -> {}
             }
         }
-        if (!command.drawText()) {
-            check(run, command, txn);
-        } else if (command.run(Grounds.of(run.evaluate(txn.build())))) {
-            TransactionReply reply = run.expect(txn.build()).reply();
-            command.requireText(
-                    reply.getHeld() ? 0 : 4,
-                    IntStream.range(0, reply.getStepsCount()).mapToObj(i -> switch (txn.getSteps(i)
-                            .getKind()) {
-                        case GET ->
-                            command.printed(reply.getSteps(i).getPrevious().getValue(), false);
-                        case DELETE -> reply.getSteps(i).getChanged() ? "1" : "0";
-                        case ADD, APPEND -> Long.toString(reply.getSteps(i).getNumber());
-                        default -> "OK";
-                    }));
+        check(run, command, txn);
+    }
+
+    /**
+     * Runs a command that is one transaction, and compares its output if that is text. With a request ID it is run
+     * again, which must change nothing. Returns null if it was refused.
+     */
+    private static TransactionReply send(Run run, KvCommand command, TransactionRequest txn) {
+        boolean mayAsk = run.draw().oneIn(4) && !run.evaluate(txn).isRefused();
+        long session = mayAsk ? SdkWrites.openSession(run) : 0;
+        if (session != 0) {
+            command.option("--ask", session + "." + run.newest() + ".2");
+        }
+        command.drawText();
+        if (!command.run(Grounds.of(run.evaluate(txn)))) {
+            return null;
+        }
+        TransactionReply reply = run.expect(txn).reply();
+        if (command.isText()) {
+            requireText(command, txn, reply);
+        }
+        if (session != 0 && reply.getChanged()) {
+            KvRun again = command.again();
+            assertThat(again.exitCode()).as("%s", again).isZero();
+            if (command.name().equals("add")) {
+                long sum = reply.getSteps(0).getNumber();
+                assertThat(again.out()).containsPattern("(^|\"sum\":)" + sum + "\\b");
+            }
+        }
+        return reply;
+    }
+
+    private static void requireText(KvCommand command, TransactionRequest txn, TransactionReply reply) {
+        Stream<String> lines = IntStream.range(0, reply.getStepsCount()).mapToObj(i -> switch (txn.getSteps(i)
+                .getKind()) {
+            case GET -> command.printed(reply.getSteps(i).getPrevious().getValue(), false);
+            case DELETE -> reply.getSteps(i).getChanged() ? "1" : "0";
+            case ADD, APPEND -> Long.toString(reply.getSteps(i).getNumber());
+            default -> "OK";
+        });
+        boolean isOneLine = reply.getHeld() && (command.name().equals("mset") || txn.getStepsCount() == 0);
+        command.requireText(reply.getHeld() ? 0 : 4, isOneLine ? Stream.of("OK") : lines);
+        if (!reply.getHeld()) {
+            KeyVersion found = reply.getFailedKey();
+            assertThat(command.result().err())
+                    .contains(found.hasValue() ? "' has revision " + found.getRevision() + " and " : "' is absent");
+            assertThat(command.result().err().contains("64-bit"))
+                    .isEqualTo(reply.getFailedAt() >= txn.getConditionsCount());
         }
     }
 
-    /** Runs a command that is one transaction, and returns whether that has changed something. */
-    private static boolean check(Run run, KvCommand command, TransactionRequest.Builder txn) {
-        if (!command.run(Grounds.of(run.evaluate(txn.build())))) {
-            return false;
+    private static void check(Run run, KvCommand command, TransactionRequest.Builder txn) {
+        TransactionReply reply = send(run, command, txn.build());
+        if (reply == null || command.isText()) {
+            return;
         }
-        TransactionReply reply = run.expect(txn.build()).reply();
         Map<String, Object> conflict = null;
         if (!reply.getHeld()) {
             int step = reply.getFailedAt() - txn.getConditionsCount();
@@ -232,7 +246,6 @@ public final class KvWrites {
                         conflict,
                         "results",
                         results)));
-        return reply.getChanged();
     }
 
     private static Map<String, Object> result(KvCommand command, KeyStep step, StepReply reply) {
@@ -255,10 +268,11 @@ public final class KvWrites {
         KvCommand command = new KvCommand(run, "delete-prefix").maybeHex().add(prefix);
         boolean lacksAll = !command.drawFlag("--all", 2) && prefix.isEmpty();
         boolean isDryRun = command.drawFlag("--dry-run", 5);
+        command.drawText();
         if (command.run((isDryRun ? Grounds.ofSpan(run, span) : Grounds.of(run.evaluate(Typed.deleting(span))))
                 .orInvalid(lacksAll))) {
             int count = Scans.all(run.model(), span, run.present()).size();
-            command.require(0, List.of(command.object(isDryRun ? "wouldDelete" : "deleted", count)));
+            command.requireNumber(isDryRun ? "wouldDelete" : "deleted", count);
             if (!isDryRun && !run.expect(Typed.deleting(span)).effect().keys().isEmpty()) {
                 Revert.maybeUndo(run, command, span);
             }

@@ -20,7 +20,6 @@ import io.tenure.reference.Scans;
 import io.tenure.reference.Store;
 import io.tenure.reference.User;
 import io.tenure.reference.random.Arguments;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /**
  * {@code kv revert}, with the rules of docs/history.md.
@@ -40,18 +38,19 @@ import tools.jackson.databind.JsonNode;
 public record Revert(Run run, KeySpan span, long to, long until, Set<String> flags, boolean isOwn) {
     public static final List<Call> ALL = List.of(new Call("kv revert", 5, Revert::draw));
 
-    private static final String ONLY_DELETED = "--only-deleted";
+    static final String ONLY_DELETED = "--only-deleted";
     private static final String WITH_TTL = "--with-ttl";
     private static final String PER_KEY = "--per-key";
     private static final String IN_PARTS = "--in-parts";
-    private static final String YES = "--yes";
-    private static final Pattern PRINTED = Pattern.compile("--to (\\d+) --until (\\d+) --session (\\S+) (.*--yes)");
-    private static final List<String> COUNTS = List.of(
+    static final String YES = "--yes";
+    private static final Pattern PRINTED =
+            Pattern.compile(" revert (.*)--to (\\d+) --until (\\d+) --session (\\S+) (.*--yes)");
+    static final List<String> COUNTS = List.of(
             "created", "restored", "deleted", "rewritten", "conflicts", "alreadyReverted", "heldBack", "skippedTtl");
 
     private static void draw(Run run) {
         Arguments draw = run.draw();
-        KeySpan span = draw.span();
+        KeySpan span = KvReads.drawSpan(run);
         long one = Math.clamp(draw.revision(), run.historyStart(), run.present());
         long two = draw.oneIn(2) ? run.present() : Math.clamp(draw.revision(), run.historyStart(), run.present());
         long to =
@@ -66,12 +65,18 @@ public record Revert(Run run, KeySpan span, long to, long until, Set<String> fla
                 .stream()
                 .noneMatch(change -> change.isUndo() || change.kind() == KeyChange.Kind.EXPIRED);
         Set<String> flags = new TreeSet<>();
-        Map.of(ONLY_DELETED, 4, WITH_TTL, 2, PER_KEY, 3, IN_PARTS, 2).entrySet().stream()
+        Map.of(ONLY_DELETED, 3, WITH_TTL, 2, PER_KEY, 3, IN_PARTS, 2).entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .filter(flag -> draw.oneIn(flag.getValue()))
                 .forEach(flag -> flags.add(flag.getKey()));
         if (!draw.oneIn(6)) {
             flags.add(YES);
+        }
+        long until = isPlain ? Math.max(one, two) : run.present();
+        KvCommand command = new KvCommand(run, "revert").maybeHex().select(span);
+        to = command.state("--to", to, until);
+        if (until != run.present() || draw.oneIn(2)) {
+            command.state("--until", until, until);
         }
         if (Scans.all(run.model(), span, to).stream().anyMatch(key -> KvTransfers.endsSoon(run, key.getVersion()))) {
             flags.remove(WITH_TTL);
@@ -79,19 +84,21 @@ public record Revert(Run run, KeySpan span, long to, long until, Set<String> fla
         if (!run.user().mayWrite(span)) {
             flags.remove(IN_PARTS);
         }
-        new Revert(run, span, to, isPlain ? Math.max(one, two) : run.present(), flags, false)
-                .check(new KvCommand(run, "revert"));
+        new Revert(run, span, to, until, flags, false).check(command);
     }
 
     /** Sometimes runs the command that another one has printed to undo its writes. */
     static void maybeUndo(Run run, KvCommand done, KeySpan span) {
-        Matcher printed = PRINTED.matcher(done.result().err());
+        Matcher printed = PRINTED.matcher(
+                done.name().equals("revert") && !done.isText()
+                        ? done.lines().getLast().get("undo").asString()
+                        : done.result().err());
         assertThat(printed.find())
                 .as("%s has a command that undoes it", done.result())
                 .isTrue();
         if (run.draw().oneIn(2)) {
-            long to = Long.parseLong(printed.group(1));
-            long until = Long.parseLong(printed.group(2));
+            long to = Long.parseLong(printed.group(2));
+            long until = Long.parseLong(printed.group(3));
             assertThat(run.model().history(span, to, until))
                     .isEqualTo(run.model().history(span, run.present(), run.newest()));
             new Revert(
@@ -99,16 +106,19 @@ public record Revert(Run run, KeySpan span, long to, long until, Set<String> fla
                             span,
                             to,
                             until,
-                            new TreeSet<>(List.of(printed.group(4).split(" "))),
+                            new TreeSet<>(List.of(printed.group(5).split(" "))),
                             true)
-                    .check(new KvCommand(run, "revert").option("--session", printed.group(3)));
+                    .check(new KvCommand(run, "revert")
+                            .paste(printed.group(1))
+                            .option("--to", to)
+                            .option("--until", until)
+                            .option("--session", printed.group(4)));
         }
     }
 
     private void check(KvCommand command) {
-        command.select(span)
-                .option("--to", to)
-                .flag("--until=" + until, until != run.present() || run.draw().oneIn(2));
+        command.drawText();
+        boolean listsEach = command.drawFlag("--each", 3);
         flags.forEach(flag -> command.flag(flag, true));
         Map<ByteString, String> outcomes = outcomes();
         List<KeyStep> steps = outcomes.keySet().stream()
@@ -134,22 +144,10 @@ public record Revert(Run run, KeySpan span, long to, long until, Set<String> fla
         } else if (writes) {
             run.expect(whole);
         }
-        JsonNode report = command.lines().getLast();
-        for (String count : COUNTS) {
-            // The report also has keys that are in neither state, and leases whose time has passed between the two.
-            boolean hasMore = count.equals("skippedTtl") || (count.equals("heldBack") && flags.contains(ONLY_DELETED));
-            int expected = Collections.frequency(outcomes.values(), count);
-            assertThat(report.get(count).asInt())
-                    .as("%s of %s in %s", count, outcomes, report)
-                    .isBetween(expected, hasMore ? Integer.MAX_VALUE : expected);
+        new RevertOutput(this, command, listsEach).check(outcomes);
+        if (writes && !isOwn) {
+            maybeUndo(run, command, span);
         }
-        command.require(
-                flags.contains(YES)
-                                && report.get("conflicts").asInt()
-                                                + report.get("heldBack").asInt()
-                                        > 0
-                        ? 6
-                        : 0);
     }
 
     private boolean selects(PastChange change) {
