@@ -238,6 +238,15 @@ final class HistoryCommandTest {
                         "0 1 set alice k0 = v");
     }
 
+    @Test
+    void writesWithDifferentLeasesAreNoRepeats() {
+        for (long lease = 1; lease <= 2; lease++) {
+            log(lease, Kind.WRITTEN, "k", "v");
+            newestFirst.push(newestFirst.pop().toBuilder().setLease(lease).build());
+        }
+        assertThat(rows(0, "history")).hasSize(2);
+    }
+
     private void log(long revision, Kind kind, String key, String value) {
         ByteString bytes = ByteString.copyFromUtf8(value);
         newestFirst.push(PastChange.newBuilder()

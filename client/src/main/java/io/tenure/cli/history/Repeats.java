@@ -82,6 +82,7 @@ final class Repeats {
                 && Arrays.equals(newer.keyBytes(), older.keyBytes())
                 && newer.user().equals(older.user())
                 && newer.hasTimeToLive() == older.hasTimeToLive()
+                && newer.lease().equals(older.lease())
                 && newer.valueLength() == older.valueLength()
                 && newer.valueLength() == newer.valueBytes().length
                 && Arrays.equals(newer.valueBytes(), older.valueBytes());
