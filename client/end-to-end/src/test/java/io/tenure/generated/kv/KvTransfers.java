@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.core.type.TypeReference;
 
 /** {@code kv export} and {@code kv import}, with lines and with directories. */
 public final class KvTransfers {
@@ -53,6 +54,23 @@ public final class KvTransfers {
         LINES,
         CONSUL,
         ETCD
+    }
+
+    /** What an import of files prints as JSON. */
+    record Summary(
+            List<String> add,
+            List<String> change,
+            List<String> delete,
+            int unchanged,
+            long keptWithTtl,
+            boolean atomic,
+            boolean dryRun) {
+        String text() {
+            return (dryRun ? "dry run, nothing was written: " : "")
+                    + "%d added, %d changed, %d deleted, %d unchanged"
+                            .formatted(add.size(), change.size(), delete.size(), unchanged)
+                    + (keptWithTtl > 0 ? ", " + keptWithTtl + " with a TTL kept" : "");
+        }
     }
 
     private KvTransfers() {}
@@ -386,43 +404,18 @@ public final class KvTransfers {
                 .orGone(false, mayNeedParts && !allowsParts))) {
             return;
         }
-        int unchanged = files.size() - added.size() - changed.size();
         long kept = others.stream()
                 .filter(key -> key.getVersion().getDeadlineMillis() != 0)
                 .count();
+        int unchanged = files.size() - added.size() - changed.size();
+        Summary summary = new Summary(
+                names(added), names(changed), names(deleted), unchanged, kept, !verdict.isInvalid(), isDryRun);
         if (isText) {
-            String summary = "%s%d added, %d changed, %d deleted, %d unchanged%s"
-                    .formatted(
-                            isDryRun ? "dry run, nothing was written: " : "",
-                            added.size(),
-                            changed.size(),
-                            deleted.size(),
-                            unchanged,
-                            kept > 0 ? ", " + kept + " with a TTL kept" : "");
-            command.require(0);
-            assertThat(command.result().out().lines())
-                    .endsWith(summary)
-                    .containsExactlyInAnyOrderElementsOf(
-                            Stream.concat(differences(draw, command, steps), Stream.of(summary))
-                                    .toList());
+            requireDifferences(draw, command, steps, summary);
         } else {
             command.require(
                     0,
-                    List.of(command.object(
-                            "add",
-                            names(added),
-                            "change",
-                            names(changed),
-                            "delete",
-                            names(deleted),
-                            "unchanged",
-                            unchanged,
-                            "keptWithTtl",
-                            kept,
-                            "atomic",
-                            !verdict.isInvalid(),
-                            "dryRun",
-                            isDryRun)),
+                    List.of(KvCommand.JSON.convertValue(summary, new TypeReference<Map<String, Object>>() {})),
                     mayNeedParts ? "atomic" : "");
         }
         if (!isDryRun && !steps.isEmpty()) {
@@ -430,8 +423,8 @@ public final class KvTransfers {
         }
     }
 
-    private static Stream<String> differences(Arguments draw, KvCommand command, List<KeyStep> steps) {
-        return steps.stream().map(step -> {
+    private static void requireDifferences(Arguments draw, KvCommand command, List<KeyStep> steps, Summary summary) {
+        Stream<String> rows = steps.stream().map(step -> {
             KeyVersion old = draw.version(step.getKey());
             return "%s\t%s\t%d -> %d bytes"
                     .formatted(
@@ -440,6 +433,11 @@ public final class KvTransfers {
                             old.getValue().size(),
                             step.getValue().size());
         });
+        command.require(0);
+        assertThat(command.result().out().lines())
+                .endsWith(summary.text())
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(rows, Stream.of(summary.text())).toList());
     }
 
     private static List<KeyStep> pruned(List<KeyState> withoutFile, Predicate<ByteString> isSpared) {

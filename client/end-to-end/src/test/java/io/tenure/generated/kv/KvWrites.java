@@ -207,6 +207,9 @@ public final class KvWrites {
             KeyVersion found = reply.getFailedKey();
             assertThat(command.result().err())
                     .contains(found.hasValue() ? "' has revision " + found.getRevision() + " and " : "' is absent");
+            if (found.hasValue() && found.getValue().toStringUtf8().matches("[\\w.-]{0,50}")) {
+                assertThat(command.result().err()).endsWith("value '" + command.spell(found.getValue()) + "'\n");
+            }
             assertThat(command.result().err().contains("64-bit"))
                     .isEqualTo(reply.getFailedAt() >= txn.getConditionsCount());
         }
