@@ -75,6 +75,14 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
         return TransactionRequest.newBuilder().addSteps(step).build();
     }
 
+    /** In a path, unlike in a query, these characters may stand for themselves. */
+    private String path(ByteString key) {
+        String path = "/keys/" + encode(key);
+        return draw.oneIn(2)
+                ? path
+                : path.replace("%2b", "+").replace("%26", "&").replace("%3d", "=");
+    }
+
     private static String absent(ByteString key) {
         return describe(404, null, named(key, ERROR));
     }
@@ -104,7 +112,7 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
         // Only If-None-Match accepts a weak tag.
         String wanted = headers.getOrDefault("If-Match", "*").replaceAll("W/.*", "");
         String known = headers.getOrDefault("If-None-Match", "");
-        Request request = new Request("GET", "/keys/" + encode(key), headers, ByteString.EMPTY);
+        Request request = new Request("GET", path(key), headers, ByteString.EMPTY);
         Wording wording = (reply, _, _) -> {
             KeyVersion found = reply.getSteps(0).getPrevious();
             Predicate<String> matches = tags -> tags.equals("*") || tags.contains(tag(found.getRevision()));
@@ -126,7 +134,7 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
         String query = draw.oneIn(3) ? "?ttlMillis=" + ttl(step) : "";
         Wording wording =
                 (_, revision, _) -> describe(200, tag(revision), named(step.getKey(), Map.of("revision", revision)));
-        return conditional("KEY", "PUT", "/keys/" + encode(step.getKey()) + query, step, wording);
+        return conditional("KEY", "PUT", path(step.getKey()) + query, step, wording);
     }
 
     /** Gives a step a TTL, which is rarely 0 and so invalid. */
@@ -142,7 +150,7 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
         ByteString key = key();
         Wording wording = (reply, _, _) ->
                 reply.getChanged() ? describe(200, null, named(key, Map.of("deleted", true))) : absent(key);
-        return conditional("KEY", "DELETE", "/keys/" + encode(key), step(StepKind.DELETE, key), wording);
+        return conditional("KEY", "DELETE", path(key), step(StepKind.DELETE, key), wording);
     }
 
     public HttpMeaning readTtl() {
