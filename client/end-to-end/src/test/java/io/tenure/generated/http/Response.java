@@ -35,9 +35,12 @@ record Response(int status, Map<String, String> headers, ByteString body) {
     }
 
     private static RawHttp send(Run run, RawHttp http, Request request) throws IOException {
+        // A list of entity tags may be spread over repeated headers.
+        boolean repeats = run.draw().oneIn(2);
         List<String> headers = new TreeMap<>(request.headers())
                 .entrySet().stream()
-                        .map(header -> header.getKey() + ": " + header.getValue())
+                        .flatMap(header -> Stream.of(header.getValue().split(repeats ? "(?<=\"), " : "\n"))
+                                .map(part -> header.getKey() + ": " + part))
                         .toList();
         String body = request.body().isValidUtf8()
                 ? "'" + request.body().toStringUtf8() + "'"

@@ -122,7 +122,7 @@ final class Redis {
         List<String> replies = new ArrayList<>();
         while (replies.size() < pipeline.size()) {
             // A denial quotes its key, which would look like the next string of an array.
-            replies.add(client.read().replaceAll("(-NOPERM [^\"]*)\"([^\"]*)\"", "$1'$2'"));
+            replies.add(client.read().replaceAll("(-NOPERM (?!SELECT)[^\"]*)\"([^\"]*)\"", "$1'$2'"));
         }
         return replies;
     }
