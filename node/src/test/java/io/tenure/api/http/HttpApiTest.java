@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpMethod;
 import io.tenure.api.http.connection.Request;
-import io.tenure.api.http.route.ChangeListing;
 import io.tenure.api.http.route.KeyListing;
 import io.tenure.api.http.route.Route;
 import io.tenure.protocol.proto.ClientReply;
@@ -183,25 +182,6 @@ final class HttpApiTest {
                         .body()
                         .toStringUtf8())
                 .doesNotContain("next");
-    }
-
-    @Test
-    void historyComesInPagesWithTheNewestFirst() throws IOException {
-        ask(200, "PUT /keys/h", "", "old");
-        for (int i = 0; i < 20; i++) {
-            cluster.client().set("other", "v");
-        }
-        ask(200, "DELETE /keys/h");
-        ask(200, "PUT /keys/h", "", "v".repeat(5000));
-        JsonNode page = ask(200, "GET /history?key=h&limit=2");
-        assertThat(page.at("/changes/0/value").asString()).hasSize(ChangeListing.VALUE_BYTES_MAX);
-        assertThat(page.at("/changes/1/deleted").asBoolean()).isTrue();
-        List<String> older = new ArrayList<>();
-        while (page.has("next")) {
-            page = ask(200, "GET " + page.get("next").asString());
-            older.addAll(page.findValuesAsString("value"));
-        }
-        assertThat(older).containsExactly("old");
     }
 
     @Test

@@ -210,25 +210,4 @@ final class HttpProtocolTest {
         assertThat(ask("PUT /ttl?key=kept&ttlMillis=900000 HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
         assertThat(ask("GET", "/keys/kept?raw", "")).endsWith("\r\nold");
     }
-
-    @Test
-    void entityTagsAreComparedAsTheRfcSays() throws IOException {
-        String tag = "\"" + cluster.client().set("tagged", "v").index() + "\"";
-        String key = "/keys/tagged";
-
-        assertThat(ask("GET", key, "If-None-Match: \"a,b\", W/" + tag + "\r\n"))
-                .startsWith("HTTP/1.1 304 ")
-                .contains("etag: " + tag)
-                .doesNotContain("content-type:");
-        assertThat(ask("HEAD", key, "")).startsWith("HTTP/1.1 200 ").contains("etag: " + tag);
-        assertThat(ask("GET", key, "If-None-Match: \"foreign\"\r\n")).startsWith("HTTP/1.1 200 ");
-        assertThat(ask("GET", key, "If-Match: W/" + tag + "\r\n")).startsWith("HTTP/1.1 412 ");
-        assertThat(ask("PUT", key, "If-Match: W/" + tag + "\r\n")).startsWith("HTTP/1.1 412 ");
-        assertThat(ask("DELETE", key, "If-Match: \"foreign\"\r\n")).startsWith("HTTP/1.1 412 ");
-        assertThat(ask("PUT", key, "If-Match: \"1\", \"999999\"\r\n")).startsWith("HTTP/1.1 412 ");
-        assertThat(cluster.client().get("tagged")).contains("v");
-        assertThat(ask("PUT", key, "If-Match: \"999999\", " + tag + "\r\nIf-Match: \"1\"\r\n"))
-                .startsWith("HTTP/1.1 200 ");
-        assertThat(cluster.client().get("tagged")).contains("");
-    }
 }

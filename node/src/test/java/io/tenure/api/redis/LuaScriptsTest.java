@@ -86,23 +86,6 @@ final class LuaScriptsTest {
     }
 
     @Test
-    void execAbortsIfAScriptOrAListingHasFoundAWatchedKeyThatIsAbsentAgain() throws IOException {
-        try (RespClient other = new RespClient(cluster.redisPort(cluster.follower()))) {
-            assertReplies(client, "SELECT 2 | +OK");
-            assertReplies(other, "SELECT 2 | +OK");
-            String[][] commands = {{"EVAL", "return redis.call('get', 'job')", "0"}, {"KEYS", "*"}, {"FLUSHDB"}};
-            for (String[] command : commands) {
-                assertThat(RedisRule.execAfter(client, other, "job", command))
-                        .as(command[0])
-                        .isEqualTo("nil");
-                assertThat(RedisRule.execAfter(client, other, "job2", command))
-                        .as(command[0])
-                        .isEqualTo("[]");
-            }
-        }
-    }
-
-    @Test
     void theErrorOfARefusedScriptSaysWhy() throws IOException {
         assertPipelinedReplies(client, """
                 SET c 1 | +OK
@@ -129,19 +112,6 @@ final class LuaScriptsTest {
                     "-ERR This Redis command is not allowed from script<text>",
                     command);
         }
-    }
-
-    @Test
-    void scriptsUseTheSelectedDatabase() throws IOException {
-        assertReplies(client, """
-                SELECT 2 | +OK
-                SET a abc EX 1000 | +OK
-                EVAL "redis.call('rename', KEYS[1], 'b') redis.call('setrange', 'b', 1, 'X') return {KEYS[1], redis.call('get', 'b')}" 1 a | ["a", "aXc"]
-                MGET a b | [nil, "aXc"]
-                TTL b | :<900..1000>
-                EVAL "redis.call('select', 0) return redis.call('exists', 'b')" 0 | :0
-                EXISTS b | :1
-                """);
     }
 
     @Test

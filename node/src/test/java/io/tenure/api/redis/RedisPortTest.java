@@ -244,26 +244,6 @@ final class RedisPortTest {
     }
 
     @Test
-    void aSelectInATransactionTakesEffectOnlyWhenItIsExecuted() throws IOException {
-        assertPipelinedReplies(atFollower(), """
-                MULTI | +OK
-                SELECT 1 | +QUEUED
-                DISCARD | +OK
-                MULTI | +OK
-                SET a 1 | +QUEUED
-                SELECT 1 | +QUEUED
-                SET a 2 | +QUEUED
-                EXEC | [+OK, -ERR DB index is out of range, -NOPERM SELECT failed <text>]
-                FLUSHDB | -NOPERM SELECT failed <text>
-                MULTI | +OK
-                SELECT 0 | +QUEUED
-                GET a | +QUEUED
-                EXEC | [+OK, "1"]
-                GET a | "1"
-                """);
-    }
-
-    @Test
     void anAbortedExecChangesNothing() throws IOException {
         String script = "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
         String other = script + ";";

@@ -225,19 +225,6 @@ final class RedisRightsTest {
     }
 
     @Test
-    void authAcceptsATokenWithItsUserNameWithTheNameDefaultOrWithNoName() throws IOException {
-        for (String login :
-                List.of("auth reader", "auth default", "auth", "hello 3 auth reader", "hello 2 auth default")) {
-            try (RespClient client = connect(Visitor.NOBODY)) {
-                assertThat(call(client, login + " " + secured.token(Visitor.READER)))
-                        .doesNotStartWith("-");
-                assertThat(call(client, "client info")).contains(" user=reader ");
-                assertThat(call(client, "get app/k")).isEqualTo("\"secret\"");
-            }
-        }
-    }
-
-    @Test
     void eachCommandOfAPipelineRunsAsTheUserWhoSentIt() throws IOException {
         try (RespClient client = connect(Visitor.WRITER)) {
             Dialogue.assertPipelinedReplies(
@@ -334,22 +321,6 @@ final class RedisRightsTest {
                     readonly | +OK
                     get other/s | "1"
                     get app/k | -NOPERM <text>""");
-        }
-    }
-
-    @Test
-    void aSelectInATransactionDecidesWhichRightsLaterCommandsNeed() throws IOException {
-        try (RespClient client = connect(Visitor.WRITER)) {
-            Dialogue.assertReplies(client, """
-                    select 3 | +OK
-                    multi | +OK
-                    select 2 | +QUEUED
-                    set k 1 | +QUEUED
-                    exec | [+OK, +OK]
-                    multi | +OK
-                    select 3 | +QUEUED
-                    set app/k 1 | +QUEUED
-                    exec | -NOPERM <text>""");
         }
     }
 

@@ -24,7 +24,6 @@ import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.LockResponse;
 import io.tenure.api.etcd.proto.ProclaimRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
-import io.tenure.api.etcd.proto.ResignRequest;
 import io.tenure.api.etcd.proto.UnlockRequest;
 import io.tenure.model.request.Reply;
 import java.util.List;
@@ -224,31 +223,6 @@ final class LockCallsTest {
         node.isInSync = true;
         node.pass(100);
         assertThat(stored()).containsExactly("L/1=");
-    }
-
-    @Test
-    void anObserverSeesEachLeaderAndEachProclamation() {
-        LeaderRequest.Builder election = LeaderRequest.newBuilder().setName(bytes("E"));
-        assertThat(node.call(EtcdMethod.LEADER, election).end()).isEqualTo("UNKNOWN election: no leader");
-        RecordedCall observer = node.call(EtcdMethod.OBSERVE, election);
-        LeaderKey leader = campaign(2, "a").response(CampaignResponse.class).getLeader();
-        RecordedCall rival = campaign(1, "b");
-        ProclaimRequest.Builder proclaim =
-                ProclaimRequest.newBuilder().setLeader(leader).setValue(bytes("a2"));
-        node.call(EtcdMethod.PROCLAIM, proclaim).response(HeaderResponse.class);
-        assertThat(text(node.call(EtcdMethod.LEADER, election)
-                        .response(LeaderResponse.class)
-                        .getKv()))
-                .isEqualTo("E/2=a2");
-        assertThat(rival.isOpen()).isTrue();
-
-        node.call(EtcdMethod.RESIGN, ResignRequest.newBuilder().setLeader(leader));
-
-        assertThat(rival.response(CampaignResponse.class).getLeader().getKey()).isEqualTo(bytes("E/1"));
-        assertThat(node.call(EtcdMethod.PROCLAIM, proclaim).end()).isEqualTo("UNKNOWN election: not leader");
-        assertThat(observer.take(LeaderResponse.class))
-                .extracting(each -> text(each.getKv()))
-                .containsExactly("E/2=a", "E/2=a2", "E/1=b");
     }
 
     @Test

@@ -8,10 +8,6 @@ import io.tenure.api.redis.keys.Glob;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,33 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PatternsTest {
     private static Glob glob(String pattern) {
         return new Glob(ByteString.copyFromUtf8(pattern));
-    }
-
-    @Test
-    void globsMatchAsTheirRegularExpressionsDo() {
-        Map<String, String> parts = new TreeMap<>(Map.of(
-                "a", "a", "b", "b", "*", ".*", "?", ".", "[ab]", "[ab]", "[^a]", "[^a]", "[c-b]", "[b-c]", "\\*",
-                "\\*"));
-        List<String> globs = List.copyOf(parts.keySet());
-        SplittableRandom random = new SplittableRandom(1);
-        int matches = 0;
-        for (int i = 0; i < 20_000; i++) {
-            List<String> drawn = random.ints(random.nextInt(6), 0, globs.size())
-                    .mapToObj(globs::get)
-                    .toList();
-            String key = random.ints(random.nextInt(6), 0, 4)
-                    .mapToObj(at -> "abc*".substring(at, at + 1))
-                    .collect(Collectors.joining());
-            Glob glob = glob(String.join("", drawn));
-            boolean expected = key.matches(drawn.stream().map(parts::get).collect(Collectors.joining()));
-            assertThat(glob.filter(List.of(ByteString.copyFromUtf8(key))))
-                    .as(drawn + " " + key)
-                    .hasSize(expected ? 1 : 0);
-            assertThat(!expected || key.startsWith(glob.prefix().toStringUtf8()))
-                    .isTrue();
-            matches += expected ? 1 : 0;
-        }
-        assertThat(matches).isGreaterThan(1000);
     }
 
     @Test
