@@ -223,7 +223,8 @@ enum RedisRule {
     }
 
     /** Watches the absent key "job", runs a command while another client's key exists, and returns EXEC's reply. */
-    static String execAfter(RespClient client, RespClient other, String key, String... command) throws IOException {
+    private static String execAfter(RespClient client, RespClient other, String key, String... command)
+            throws IOException {
         assertReplies(client, "WATCH job | +OK");
         assertReplies(other, "SET " + key + " text | +OK");
         client.call(command);

@@ -156,7 +156,9 @@ public final class RandomRedisCommands {
         if (draw.oneIn(8)) {
             return draw.pick(List.of("0", "-1", sinceMillis == 0 ? "" + Long.MAX_VALUE : "1"));
         }
-        return "" + (sinceMillis + (comparesTtl ? unusedTtlMillis() : draw.ttlMillis())) / unitMillis;
+        // Whether the same date changes a key's expiry time by a millisecond would depend on the real time.
+        long shiftMillis = sinceMillis == 0 ? 0 : draw.random().nextInt(200_000);
+        return "" + (sinceMillis + shiftMillis + (comparesTtl ? unusedTtlMillis() : draw.ttlMillis())) / unitMillis;
     }
 
     /** Whether one of two nearly equal TTLs is greater would depend on the real time. */

@@ -127,10 +127,14 @@ final class EtcdWatch implements Run.Watcher {
         endIfEmpty();
     }
 
+    /** Skips the notifications of progress, which a watch that has asked for them can get at any time. */
     private WatchResponse next() throws Exception {
         EtcdReply reply = stream.next();
         assertThat(reply.error()).isEmpty();
-        return (WatchResponse) reply.response();
+        WatchResponse response = (WatchResponse) reply.response();
+        Watch watch = watches.get(response.getWatchId());
+        boolean isEmpty = response.getEventsCount() == 0 && !response.getCreated() && !response.getCanceled();
+        return isEmpty && watch != null && watch.request.getProgressNotify() ? next() : response;
     }
 
     /** The cancellation of an unknown ID gets no response. */

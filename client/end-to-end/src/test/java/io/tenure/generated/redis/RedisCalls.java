@@ -212,6 +212,12 @@ public final class RedisCalls {
             run.succeeded("redis UNWATCH");
             return Set.of(false);
         }
+        for (ByteString key : keys) {
+            // A watched key takes two of the conditions that a transaction may have.
+            KeyCondition any =
+                    KeyCondition.newBuilder().setKey(key).setRevisionNot(-1).build();
+            guards.addConditions(any).addConditions(any);
+        }
         long now = run.newest();
         Set<Boolean> aborts = Set.of(false);
         for (ByteString key : keys) {
@@ -224,10 +230,6 @@ public final class RedisCalls {
                 return Set.of(true);
             }
             aborts = isTouched ? Set.of(true, false) : aborts;
-            // A watched key takes two of the conditions that a transaction may have.
-            KeyCondition any =
-                    KeyCondition.newBuilder().setKey(key).setRevisionNot(-1).build();
-            guards.addConditions(any).addConditions(any);
         }
         return aborts;
     }

@@ -29,7 +29,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** Serves one request for {@code /history}. Confined to the HTTP thread. */
 public final class ChangeListing {
-    public static final int VALUE_BYTES_MAX = Limits.orShrunk(4 << 10, 128);
+    private static final int VALUE_BYTES_MAX = Limits.orShrunk(4 << 10, 128);
 
     private static final int LIMIT_DEFAULT = Limits.orShrunk(20, 3);
     private static final int LIMIT_MAX = Limits.orShrunk(100, 3);
