@@ -30,7 +30,15 @@ record History(Run run, KvCommand command, List<PastChange> changes, boolean isD
     private static final Pattern BULK = Pattern.compile("(?s)(\\d+) keys from .*");
     private static final Pattern REPEATED = Pattern.compile("(?s)(.*) \\((\\d+) times\\)");
 
-    private record Row(long before, long revision, String kind, String text) {}
+    private record Row(long before, long revision, String kind, String text) {
+        boolean isBulk() {
+            return BULK.matcher(text).matches();
+        }
+
+        String undo() {
+            return "--to " + (isBulk() ? before : revision - 1) + " --until " + revision + " --only-deleted";
+        }
+    }
 
     static void draw(Run run) {
         Arguments draw = run.draw();
@@ -105,6 +113,12 @@ record History(Run run, KvCommand command, List<PastChange> changes, boolean isD
         }
         earlier.forEach(row -> assertThat(row.text()).matches(pattern(asWrite(key, row.revision()))));
         assertThat(rows).hasSizeLessThanOrEqualTo(limit);
+        checkUndoCommands(
+                isGrouped
+                        ? rows.stream()
+                                .filter(row -> row.kind().equals("deleted"))
+                                .toList()
+                        : List.of());
         int listed = IntStream.range(0, rows.size())
                 .map(i -> isGrouped
                         ? count(rows.get(i))
@@ -114,6 +128,21 @@ record History(Run run, KvCommand command, List<PastChange> changes, boolean isD
                 .as("the changes in %s", command.result())
                 .isBetween(rows.size() < limit ? changes.size() : limit, changes.size());
         return earlier;
+    }
+
+    /** Each printed command must undo a listed deletion, and the newest bulk deletion must have one. */
+    private void checkUndoCommands(List<Row> deletions) {
+        List<String> printed = command.result()
+                .err()
+                .lines()
+                .filter(line -> line.startsWith("  kv "))
+                .map(line -> line.substring(line.lastIndexOf("--to ")))
+                .toList();
+        assertThat(printed).isSubsetOf(deletions.stream().map(Row::undo).toList());
+        deletions.stream()
+                .filter(Row::isBulk)
+                .findFirst()
+                .ifPresent(row -> assertThat(printed).contains(row.undo()));
     }
 
     /** Requires that a row is true, and returns how many changes it stands for. */
