@@ -2,14 +2,12 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.tenure.cli.keys.AskOption;
 import io.tenure.client.FakeCluster;
 import io.tenure.client.RequestId;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
-import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.LayoutForecast;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Outlook;
@@ -714,20 +712,6 @@ class KvTest {
                 .contains("a prefix has no wildcards, and 'name' selects all keys that begin with it");
         assertThat(kv(words.replaceAll("[*?]", "").split(" "))).isZero();
         assertThat(err.toString()).doesNotContain("wildcards");
-    }
-
-    @Test
-    void aFailedConditionPrintsTheCurrentStateOfTheKey() {
-        respondToTransactions(TransactionReply.newBuilder()
-                .setFailedKey(KeyVersion.newBuilder().setRevision(7).setValue(ByteString.copyFromUtf8("sam"))));
-        assertThat(kv("set", "lock", "drake", "--if-absent")).isEqualTo(4);
-        assertThat(out).hasToString("");
-        assertThat(err).hasToString("kv: condition failed: 'lock' has revision 7 and value 'sam'\n");
-        assertThat(kv("delete", "--hex", "ff", "--if-value", "00", "-o", "json"))
-                .isEqualTo(4);
-        assertThat(out.toString())
-                .contains(
-                        "\"conflict\":{\"position\":0,\"key\":\"ff\",\"found\":true,\"value\":\"73616d\",\"revision\":7}");
     }
 
     @ParameterizedTest

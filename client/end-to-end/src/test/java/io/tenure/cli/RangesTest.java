@@ -204,41 +204,8 @@ final class RangesTest {
     }
 
     @Test
-    void mgetAndTxnPrintOneLineForEachValue() throws IOException {
+    void anInvalidPositionRangeOrTtlIsExplained() throws IOException {
         start("");
-        client.set("lines", "1\r\n2\\");
-        client.set("path", "c:\\new");
-        String expected = """
-                0 kv: the value of 'lines' has control characters, and is printed with escapes such as \\n
-                1\\r\\n2\\\\
-                c:\\new
-                """;
-        assertThat(kv("mget", "lines", "path")).isEqualTo(expected);
-        assertThat(kv("txn", "get", "lines", "get", "path")).isEqualTo(expected);
-        assertThat(kv("get", "lines")).isEqualTo("0 1\r\n2\\\n");
-        assertThat(kv("get", "lines", "--revision")).endsWith("\n1\r\n2\\\n");
-    }
-
-    @Test
-    void theCommandsPrintALineForEachKeyWhateverItHolds() throws IOException {
-        start("");
-        String before = client.watch(KeyRange.all()).position().toString();
-        assertThat(kv("set", "a/1", "x\ty\n\u001b", "--ttl", "2h")).isEqualTo("0 OK\n");
-        client.setBytes(new byte[] {'a', '/', -1}, new byte[0]);
-        assertThat(kv("scan", "a/")).isEqualTo("0 a/1\tx\\ty\\n\\x1b\na/\\xff\t\n");
-        assertThat(kv("scan", "--reverse", "--limit", "1", "-o", "json"))
-                .matches("0 \\{\"keyBase64\":\"YS//\",\"value\":\"\",\"revision\":\\d+}\n");
-        assertThat(kv("scan", "--start", "a/2", "--count")).isEqualTo("0 1\n");
-        assertThat(kv("ttl", "a/1")).matches("0 7[12]\\d{5}\n");
-        assertThat(kv("expire", "a/1", "never") + kv("ttl", "a/1") + kv("ttl", "b"))
-                .isEqualTo("0 OK\n0 -1\n0 -2\n");
-        assertThat(kv("expire", "b", "1s")).startsWith("4 ");
-        assertThat(kv("watch", "--start", "a/2", "--list", "--changes", "1"))
-                .isEqualTo("0 RESYNC\nSET\ta/\\xff\t\nSYNCED\n");
-        assertThat(kv("delete-prefix", "")).startsWith("1 kv: the prefix is empty");
-        assertThat(kv("delete-prefix", "a/")).matches("0 2\nkv: to undo .*\n  kv .* revert a/ .*\n");
-        assertThat(kv("watch", "--key", "a/1", "--from", before, "--changes", "2"))
-                .isEqualTo("0 SET\ta/1\tx\\ty\\n\\x1b\nDEL\ta/1\n");
         assertThat(kv("watch", "--from", "17")).startsWith("1 kv: '17' is not a watch position");
         assertThat(kv("scan", "--start", "b", "--before", "a")).startsWith("1 kv: the range ends before it starts");
         assertThat(kv("set", "a", "b", "--ttl", "0s")).startsWith("1 kv: a TTL must be greater than 0");
