@@ -29,6 +29,9 @@ public final class Generate {
     /** The most seeds that {@code --complete} adds. */
     private static final int AIMED_SEEDS_MAX = 20;
 
+    /** In a shorter run, Java's optimizing compiler costs more than it saves. */
+    private static final long SHORT_RUN_CALLS_MAX = 100_000;
+
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             entry("--seeds", "1"),
             entry("--from", "0"),
@@ -43,11 +46,6 @@ public final class Generate {
     private Generate() {}
 
     public static void main(String[] words) throws Exception {
-        if (!Boolean.getBoolean(Limits.SHRUNK_PROPERTY)) {
-            Process child = inShrunkJvm(words).inheritIO().start();
-            Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
-            System.exit(child.waitFor());
-        }
         Map<String, String> options = new HashMap<>(DEFAULTS);
         for (int i = 0; i < words.length; i += 2) {
             if (i + 1 == words.length || options.replace(words[i], words[i + 1]) == null) {
@@ -62,19 +60,25 @@ public final class Generate {
                 System.exit(2);
             }
         }
-        System.exit(run(options));
+        if (Boolean.getBoolean(Limits.SHRUNK_PROPERTY)) {
+            System.exit(run(options));
+        }
+        boolean isLong =
+                Long.parseLong(options.get("--seeds")) * Long.parseLong(options.get("--steps")) > SHORT_RUN_CALLS_MAX;
+        Process child = inShrunkJvm(isLong, words).inheritIO().start();
+        Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
+        System.exit(child.waitFor());
     }
 
     /** The limits are constants, so only a new JVM can have other ones. */
-    static ProcessBuilder inShrunkJvm(String... words) throws IOException {
+    static ProcessBuilder inShrunkJvm(boolean isLong, String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-D" + Limits.SHRUNK_PROPERTY + "=true",
                 "-ea",
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
-                // On two cores, the optimizing compiler costs more than it saves in the first minutes.
-                "-XX:TieredStopAtLevel=1",
+                "-XX:TieredStopAtLevel=" + (isLong ? 4 : 1),
                 // Key stores in memory need no slow hash of their password.
                 "-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",

@@ -14,7 +14,17 @@ final class GeneratedTest {
     void fixedSeedsAgreeWithTheModelAndLeaveOutNoCall(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("output.txt");
         Process child = Generate.inShrunkJvm(
-                        "--from", "6", "--seeds", "3", "--steps", "120", "--complete", "1", "--shrink-seconds", "20")
+                        false,
+                        "--from",
+                        "10",
+                        "--seeds",
+                        "9",
+                        "--steps",
+                        "300",
+                        "--complete",
+                        "1",
+                        "--shrink-seconds",
+                        "20")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
