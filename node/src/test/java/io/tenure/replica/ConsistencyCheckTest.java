@@ -277,6 +277,26 @@ final class ConsistencyCheckTest {
     }
 
     @Test
+    void anOnlyMemberDoesNotHashItsDataWhileItFeedsANewOne() {
+        cluster.start(Settings.parse("node.yaml", """
+                nodeId: 0
+                clusterId: test
+                members: [{id: 0, peer: "h:1", client: "h:2"}]"""));
+        cluster.passMillis(5_000);
+        MembersRequest.Builder join = MembersRequest.newBuilder();
+        join.getJoinBuilder()
+                .setPeerAddress("h:3")
+                .setClientAddress("h:4")
+                .setIncarnation(7)
+                .setFormatAllowed(6);
+        cluster.ask(ClientRequest.newBuilder().setMembers(join));
+        cluster.passMillis(20_000);
+
+        assertThat(cluster.node(0).raft().configuration().ids()).hasSize(2);
+        assertThat(findings(0).checks()).isZero();
+    }
+
+    @Test
     void checksRepeatAtTheInterval() {
         start(10_000);
         cluster.await(() -> findings(leader).checks() == 1);

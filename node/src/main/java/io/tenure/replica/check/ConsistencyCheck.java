@@ -189,6 +189,9 @@ public final class ConsistencyCheck {
     private void poll() {
         boolean isAutomatic = everyNanos > 0 && raft.configuration().ids().size() > 1;
         long appliedIndex = store.appliedIndex();
+        if (coordinator != null && raft.configuration().ids().size() == 1) {
+            attemptsLeft = 0; // Nobody can be compared with this node, and a new member asks once it has caught up.
+        }
         askAgainIfCopied();
         if (isAutomatic && attemptsLeft > 0 && raft.leader() != Raft.NO_LEADER && appliedIndex > 0) {
             send(
