@@ -256,11 +256,11 @@ crc32c() { # FILE
   printf '%08x' $((crc ^ 0xffffffff))
 }
 
-# A backup makes a follower write a snapshot. It is small, so it has one part and two checksums.
+# A purge makes each member write a snapshot. It is small, so it has one part and two checksums.
 alter_snapshot() {
   [ ! -e "$work/altered" ] || return 0
   local id file sum
-  printf 'set altered right\nbackup "%s"\n' "$work/backup" | kv_shell
+  printf 'set altered right\npurge-history --yes\n' | kv_shell
   for id in 0 1 2; do
     file="$work/data/logs_node_$id/snapshot.txt"
     [ -e "$file" ] || continue
@@ -316,7 +316,7 @@ echo "The rules pass promtool. Shortened here: for to 2 s, ranges to 20 s, the o
 
 fire TenureHighFsyncDurations "writes, with the THRESHOLD LOWERED to 0.01 ms: no disk is made slow here" write_and_read
 fire TenureConnectionsNearLimit "18 watches at node 2, which has a limits.connectionsMax of 20" hold_connections
-fire TenureMembersDiffer "a follower restarted with one altered value in its snapshot" alter_snapshot
+fire TenureMembersDiffer "a member restarted with one altered value in its snapshot" alter_snapshot
 fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
 fire "TenureCertificateExpiresSoon TenureCaExpiresSoon" "a certificate and a second CA that are valid for 7 days" age_certificates
 fire TenureClientCertificateExpiresSoon "kv watch with a certificate that is valid for 7 days" watch_as_root

@@ -122,7 +122,7 @@ etcd:
 # snapshots:
 #   everyLogBytes: auto
 #   keepLogBytes: 64 MiB
-#   bytesPerSecondMax: 64 MiB
+#   bytesPerSecondMax: 64 GiB
 # scrub:
 #   everyMillis: 30000
 #   bytesPerSecondMax: 4 MiB

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  * @param everyLogBytes the committed log that triggers the next snapshot, or the last snapshot's size if that is
  *     larger, so that snapshots cost no more than the log; the first waits up to twice as long, to stagger the nodes
  * @param keepLogBytes the log that is kept before a snapshot, for lagging nodes
- * @param bytesPerSecondMax the rate limit for writing a snapshot, and for sending one to another node
+ * @param bytesPerSecondMax the rate limit for writing a snapshot, and for sending one to a node or as a backup
  * @param isAutomatic whether a log that replays quickly may grow beyond {@code everyLogBytes}
  */
 public record SettingsSnapshots(long everyLogBytes, long keepLogBytes, long bytesPerSecondMax, boolean isAutomatic) {
@@ -26,7 +26,7 @@ public record SettingsSnapshots(long everyLogBytes, long keepLogBytes, long byte
         return new SettingsSnapshots(
                 everyLogBytes.orElse(EVERY_LOG_BYTES),
                 section.bytes("keepLogBytes", 64 * MIB, 0, 1024 * GIB),
-                section.bytes("bytesPerSecondMax", 64 * MIB, KIB, 64 * GIB),
+                section.bytes("bytesPerSecondMax", 64 * GIB, KIB, 64 * GIB),
                 everyLogBytes.isEmpty());
     }
 

@@ -137,10 +137,10 @@ final class Replication {
     }
 
     /** Sends a snapshot chunk that has been read from disk. */
-    void onSnapshotFetched(int peer, SnapshotChunk chunk) {
-        Progress follower = followers.of(peer);
-        if (follower != null && follower.sending() != null && follower.sending().onFetched(node.now, chunk)) {
-            sendChunk(follower, chunk);
+    void onSnapshotFetched(Input.SnapshotFetched fetched) {
+        Progress follower = followers.of(fetched.peer());
+        if (follower != null && follower.sending() != null && follower.sending().onFetched(node.now, fetched)) {
+            sendChunk(follower, fetched.chunk());
         }
     }
 

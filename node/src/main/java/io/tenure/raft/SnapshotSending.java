@@ -101,7 +101,8 @@ final class SnapshotSending {
      * Records a chunk that was read from disk. Returns whether to send it, which is false if it is missing or no longer
      * needed.
      */
-    boolean onFetched(long now, SnapshotChunk chunk) {
+    boolean onFetched(long now, Input.SnapshotFetched fetched) {
+        SnapshotChunk chunk = fetched.chunk();
         if (!fetching) {
             return false;
         }
@@ -119,7 +120,8 @@ final class SnapshotSending {
         offset = Math.max(stored, chunk.offset() + chunk.bytes().length);
         window.onSent(now, chunk.offset() + chunk.bytes().length);
         movedNanos = now;
-        nextNanos = askedNanos + chunk.bytes().length * NANOS_PER_SECOND / bytesPerSecondMax;
+        long bytesPerSecond = Math.min(bytesPerSecondMax, fetched.bytesPerSecondMax());
+        nextNanos = askedNanos + chunk.bytes().length * NANOS_PER_SECOND / bytesPerSecond;
         return true;
     }
 

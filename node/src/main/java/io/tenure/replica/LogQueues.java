@@ -3,11 +3,13 @@ package io.tenure.replica;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.model.PendingClusterTime;
 import io.tenure.model.snapshot.ReceivedSnapshot;
+import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.model.status.DiskSpace;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;
 import io.tenure.stage.Inbox;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -29,10 +31,15 @@ final class LogQueues {
     final AtomicLong commitIndex = new AtomicLong();
 
     /**
-     * The index that a backup needs the next snapshot to include. The Raft agent resets the value to 0 on taking the
-     * request.
+     * The index that a backup or a purge needs the next snapshot to include. The Raft agent resets the value to 0 on
+     * taking the request.
      */
     final AtomicLong wantedSnapshot = new AtomicLong();
+
+    /** Waits for an image of the store, from which a backup is streamed. The Raft agent resets it to null likewise. */
+    final AtomicReference<CompletableFuture<SnapshotTask>> wantedImage = new AtomicReference<>();
+
+    final CommitDelays delays = new CommitDelays();
 
     /** All writes up to this sequence number are synced. */
     final AtomicLong persistedSeq = new AtomicLong();

@@ -212,7 +212,7 @@ final class RaftAgent implements Stage {
         sideMessages.forEach(this::onSideMessage);
         sideMessages.clear();
         for (Input input : inputs) {
-            step(input instanceof Input.Receive received ? checkClock(received) : input);
+            step(withCircumstances(input));
         }
         inputs.clear();
         tickIfDue(); // After a long pause, a leader must step down before it accepts writes.
@@ -334,6 +334,18 @@ final class RaftAgent implements Stage {
         }
     }
 
+    /** Adds what the core cannot observe. */
+    private Input withCircumstances(Input input) {
+        return switch (input) {
+            case Input.Receive received -> checkClock(received);
+            case Input.SnapshotFetched fetched
+            when queues.log().delays.mustGiveWay(now) ->
+                new Input.SnapshotFetched(
+                        fetched.peer(), fetched.chunk(), SnapshotStage.GIVING_WAY.bytesPerSecondMax());
+            default -> input;
+        };
+    }
+
     /** Marks a message if its sender's clock shows that it was sent during this leader's lease. */
     private Input checkClock(Input.Receive received) {
         long sentMillis = switch (received.message()) {
@@ -432,6 +444,8 @@ final class RaftAgent implements Stage {
             eventLog.record(event);
         }
         sessions.endTurn(now);
+        long doneIndex = raft.role() == Role.LEADER ? raft.commitIndex() : raft.durableIndex();
+        queues.log().delays.endTurn(now, raft.log().lastIndex(), doneIndex);
         queues.log().time.offer(raft.durableTime());
         published.setClusterMillis(raft.timeMillis());
         if (handOverPersists()) {
@@ -554,7 +568,9 @@ final class RaftAgent implements Stage {
             waitingForApplier.addStateChanges(latest);
             output = waitingForApplier;
         }
-        if (output.changesNoState() && !snapshots.isWanted(raft.commitIndex())) {
+        if (output.changesNoState()
+                && !snapshots.isWanted(raft.commitIndex())
+                && queues.log().wantedImage.get() == null) {
             return;
         }
         if (!queues.applier().hasRoom()) {
@@ -566,7 +582,8 @@ final class RaftAgent implements Stage {
             return;
         }
         waitingForApplier = null;
-        boolean isSnapshotDue = snapshots.isDue(output.committed(), raft.commitIndex(), store.hasDeferredCompaction());
+        boolean isCostly = store.hasDeferredCompaction() || store.isCrowdedByOldValues();
+        boolean isSnapshotDue = snapshots.isDue(output.committed(), raft.commitIndex(), isCostly);
         ApplyBatch batch = new ApplyBatch(
                 raft.currentTerm(),
                 raft.leader(),
@@ -574,7 +591,7 @@ final class RaftAgent implements Stage {
                 raft.commitIndex() - output.committed().size() + 1,
                 output.installed(),
                 output.committed(),
-                isSnapshotDue ? sessions.beginSnapshot() : null,
+                isSnapshotDue ? sessions.beginSnapshot() : sessions.takeWantedImage(),
                 new ArrayList<>(output.ready().size()),
                 new ArrayList<>(),
                 new ArrayList<>());

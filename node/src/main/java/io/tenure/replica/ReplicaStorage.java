@@ -52,7 +52,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -369,7 +368,13 @@ final class ReplicaStorage {
                 dependencies.clock(),
                 tasks,
                 new SnapshotStage.Store(store, dependencies.background(), wakeups.applier),
+                (now, writtenBytes) -> mustGiveWay(now) && !schedule.isBehind(writtenBytes),
                 afterDisk(this::onSnapshotWritten));
+    }
+
+    /** Work on an image does not slow down while its old values crowd the memory, because only its end frees them. */
+    private boolean mustGiveWay(long now) {
+        return queues.delays.mustGiveWay(now) && !store.isCrowdedByOldValues();
     }
 
     private void onSnapshotWritten(WrittenSnapshot written) {
@@ -384,23 +389,23 @@ final class ReplicaStorage {
         wakeups.raft.wake();
     }
 
+    private void wantImage(CompletableFuture<SnapshotTask> receiver) {
+        queues.wantedImage.set(receiver);
+        wakeups.raft.wake();
+    }
+
     private BackupStage newBackupStage(Inbox<Response> responses) {
         String path = new LogDirectory(dependencies.disk(), settings.nodeFolder()).snapshot();
-        LongConsumer want = index -> {
-            snapshots.onWantedForBackup(index);
-            wantSnapshot(index);
-        };
         return new BackupStage(
                 new BackupStage.Source(
                         dependencies.disk(),
                         path,
-                        store::appliedIndex,
-                        store::hasLatestFormat,
-                        want,
+                        this::wantSnapshot,
                         abandonedSnapshots::get,
                         snapshots::writtenBytes),
+                new BackupStage.Images(store, this::wantImage, wakeups.applier),
                 dependencies.clock(),
-                settings.snapshots().bytesPerSecondMax(),
+                new BackupStage.Speed(settings.snapshots().bytesPerSecondMax(), this::mustGiveWay),
                 backupReads,
                 responses);
     }

@@ -12,6 +12,7 @@ import io.tenure.raft.RaftView;
 import io.tenure.raft.Role;
 import io.tenure.replica.users.UserLines;
 import io.tenure.replica.write.ReplicaState;
+import java.util.List;
 
 /**
  * Keeps the session table and the positions of {@code USER} entries in step with the log, including its uncommitted
@@ -100,8 +101,21 @@ final class SessionTracker {
 
     /** Returns the header and the sessions for a snapshot at the commit index, and records that it has begun. */
     SnapshotRequest beginSnapshot() {
+        SnapshotHeader header = header();
+        snapshots.onStarted(header.last());
+        return new SnapshotRequest(header, sessions.recordsUpTo(raft.commitIndex()), null);
+    }
+
+    /** Returns the request for the image that a backup waits for, or null. A restore needs no sessions. */
+    SnapshotRequest takeWantedImage() {
+        return log.wantedImage.get() == null
+                ? null
+                : new SnapshotRequest(header(), List.of(), log.wantedImage.getAndSet(null));
+    }
+
+    private SnapshotHeader header() {
         long index = raft.commitIndex();
-        SnapshotHeader header = new SnapshotHeader(
+        return new SnapshotHeader(
                 new EntryId(index, raft.log().term(index)),
                 raft.leasePromisedMillisMax(),
                 Math.min(sessions.evictedUpTo(), index),
@@ -109,7 +123,5 @@ final class SessionTracker {
                 raft.durableTime().millis(),
                 sessions.restoredAt(),
                 ClusterState.NONE);
-        snapshots.onStarted(header.last());
-        return new SnapshotRequest(header, sessions.recordsUpTo(index));
     }
 }

@@ -27,12 +27,18 @@ final class SnapshotSchedule {
     /** Besides its text, each entry costs a replay about as much time as this many bytes of a large value. */
     private static final int REPLAY_BYTES_PER_ENTRY = 256;
 
+    /** The log may grow by the interval divided by this before a snapshot has to keep up with it. */
+    private static final int HEAD_START_DIVISOR = 4;
+
     private final long everyLogBytes;
     private LongUnaryOperator extraLogBytesMax = bytes -> 0;
     private BooleanSupplier isAllowed = () -> true;
 
     private double delayFraction;
-    private long committedBytes;
+
+    /** The log that was committed since the last snapshot began. */
+    private volatile long committedBytes;
+
     /** Whether this node's schedule is already offset from those of the other members. */
     private boolean isStaggered;
 
@@ -129,8 +135,9 @@ final class SnapshotSchedule {
      * @param isCostly whether a snapshot would need much memory now; that delays it by at most one interval
      */
     boolean isDue(List<Entry> committed, long commitIndex, boolean isCostly) {
-        committedBytes += EntryList.from(committed).textBytes();
-        long overdueBytes = committedBytes - (isCostly ? 2 : 1) * dueBytes();
+        long bytes = committedBytes + EntryList.from(committed).textBytes();
+        committedBytes = bytes;
+        long overdueBytes = bytes - (isCostly ? 2 : 1) * dueBytes();
         boolean enough = !committed.isEmpty() && overdueBytes >= 0 && overdueBytes >= extraLogBytes(commitIndex);
         return inProgress == null && ((enough && isAllowed.getAsBoolean()) || isWanted(commitIndex));
     }
@@ -142,6 +149,14 @@ final class SnapshotSchedule {
     private long dueBytes() {
         long usual = Math.max(everyLogBytes, snapshotBytes);
         return isStaggered ? usual : usual + Math.round(usual * delayFraction);
+    }
+
+    /**
+     * Whether the snapshot in progress, of which so much is written, has fallen behind the log. After a head start, it
+     * must grow twice as fast as the log, so that it ends well before the next is due. Any thread may call it.
+     */
+    boolean isBehind(long writtenBytes) {
+        return committedBytes > everyLogBytes / HEAD_START_DIVISOR + writtenBytes / 2;
     }
 
     void onStarted(EntryId last) {

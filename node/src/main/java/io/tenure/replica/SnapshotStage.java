@@ -1,12 +1,12 @@
 package io.tenure.replica;
 
 import io.tenure.kv.store.StateMachine;
+import io.tenure.model.Pace;
 import io.tenure.model.snapshot.SessionRecord;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.model.snapshot.WrittenSnapshot;
-import io.tenure.replica.backup.RecentWrites;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -22,22 +22,21 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Writes snapshots in the background, and loads a leader's snapshot while the applier waits. Writing is rate-limited to
- * protect log fsyncs, and pauses after each step for as long as the step took, so that it uses about half a CPU at
- * most.
+ * Writes snapshots in the background, and loads a leader's snapshot while the applier waits. It writes at full speed,
+ * except while it must give way to commits.
  */
 final class SnapshotStage implements Stage {
+    /** While a snapshot gives way, it uses about half a CPU at most. It is then also sent at this rate. */
+    static final Pace GIVING_WAY = new Pace(64 << 20, 1);
+
     private static final int TURN_BYTES = 64 << 10;
-    /**
-     * The most time that one step counts as CPU work when its pause is computed. A longer step was probably waiting for
-     * the disk.
-     */
-    private static final long PAUSE_NANOS_MAX = 10_000_000;
 
-    /** While writes arrive, a snapshot for a backup pauses this many times as long as it works, to spare them. */
-    private static final int BACKUP_PAUSE_FACTOR = 9;
-
-    private static final long NANOS_PER_SECOND = 1_000_000_000;
+    /** Decides on the pace after each step. */
+    @FunctionalInterface
+    interface Precedence {
+        /** Whether a snapshot of which so much is written must give way to commits. */
+        boolean mustGiveWay(long nowNanos, long writtenBytes);
+    }
 
     /**
      * Where snapshots are written, and how fast. A snapshot is abandoned if free space falls below
@@ -55,7 +54,8 @@ final class SnapshotStage implements Stage {
     private final Clock clock;
     private final Inbox<SnapshotTask> tasks;
     private final Store store;
-    private final RecentWrites writes;
+    private final Precedence precedence;
+    private final Pace fullSpeed;
     private final Consumer<WrittenSnapshot> written;
 
     private SnapshotTask.Write writing;
@@ -65,33 +65,25 @@ final class SnapshotStage implements Stage {
     private long resumeAtNanos;
     private volatile long writtenBytes;
 
-    /** The index that the latest backup needs. */
-    private volatile long backupIndex;
-
-    private long finishedIndex;
-
     SnapshotStage(
             Destination destination,
             Clock clock,
             Inbox<SnapshotTask> tasks,
             Store store,
+            Precedence precedence,
             Consumer<WrittenSnapshot> written) {
         this.destination = destination;
         this.clock = clock;
         this.tasks = tasks;
         this.store = store;
-        writes = new RecentWrites(store.machine()::appliedIndex);
+        this.precedence = precedence;
+        fullSpeed = new Pace(destination.bytesPerSecondMax(), 0);
         this.written = written;
     }
 
     /** The size so far of the snapshot in progress, or 0 if there is none. Any thread may call it. */
     long writtenBytes() {
         return writtenBytes;
-    }
-
-    /** Records that a backup waits for a snapshot that includes this index. Any thread may call it. */
-    void onWantedForBackup(long index) {
-        backupIndex = index;
     }
 
     @Override
@@ -183,16 +175,8 @@ final class SnapshotStage implements Stage {
         }
         writtenBytes = writer.bytes();
         long endNanos = clock.nanoTime();
-        long tookNanos = endNanos - beginNanos;
-        long dueNanos =
-                (long) ((writer.bytes() - bytesBefore) * (double) NANOS_PER_SECOND / destination.bytesPerSecondMax());
-        // The writer never catches up on lost time, because a burst would delay the log's fsyncs.
-        boolean isForBackup = finishedIndex < backupIndex
-                && backupIndex <= writing.header().last().index();
-        boolean hasWrites = writes.arePresent(endNanos);
-        long pauseNanos = Math.max(
-                Math.min(tookNanos, PAUSE_NANOS_MAX) * (isForBackup && hasWrites ? BACKUP_PAUSE_FACTOR : 1),
-                dueNanos - tookNanos);
+        Pace pace = precedence.mustGiveWay(endNanos, writer.bytes()) ? fullSpeed.within(GIVING_WAY) : fullSpeed;
+        long pauseNanos = pace.pauseNanos(endNanos - beginNanos, writer.bytes() - bytesBefore);
         resumeAtNanos = endNanos + pauseNanos;
         return pauseNanos > 0 ? 0 : 1;
     }
@@ -212,7 +196,6 @@ final class SnapshotStage implements Stage {
 
     private void finish() throws IOException {
         writer.finish();
-        finishedIndex = writing.header().last().index();
         writing.values().close();
         store.applierWakeup().wake(); // The applier can now free the memory that the snapshot has pinned.
         written.accept(new WrittenSnapshot(writing.header().last(), writer.bytes()));
@@ -232,7 +215,8 @@ final class SnapshotStage implements Stage {
         writing.values().close();
         store.applierWakeup().wake(); // The applier can now free the memory that the snapshot has pinned.
         if (writer != null) {
-            writer.abandon();
+            writer.close();
+            destination.disk().delete(destination.directory() + '/' + SnapshotWriter.TEMPORARY);
         }
         written.accept(new WrittenSnapshot(writing.header().last(), 0));
         writing = null;

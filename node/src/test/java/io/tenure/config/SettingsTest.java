@@ -46,7 +46,7 @@ final class SettingsTest {
         assertThat(settings.strictLease()).isFalse();
         assertThat(settings.clockDriftMax()).isEqualTo(0.1);
         assertThat(settings.threading()).isEqualTo(Settings.Threading.SHARED);
-        assertThat(settings.snapshots()).isEqualTo(new SettingsSnapshots(128 << 20, 64 << 20, 64 << 20, true));
+        assertThat(settings.snapshots()).isEqualTo(new SettingsSnapshots(128 << 20, 64 << 20, 64L << 30, true));
         assertThat(settings.scrub()).isEqualTo(new SettingsScrub(30_000, 4 << 20));
         assertThat(settings.dump()).isEqualTo(new Settings.Dump(true, 2000, 64 << 20, 2));
         assertThat(settings.logLevel()).isEqualTo(Settings.LogLevel.INFO);
@@ -234,7 +234,7 @@ final class SettingsTest {
                         "leadership returns to a member near the clients (with the timing of geo) that has been healthy for 10000 ms, and leaves a member with cut or bad links or a slow disk with the timing of geo",
                         "dump.txt with up to 2000 lines per second about entries and"
                                 + " requests, rotated at 64 MiB, 2 older files kept",
-                        "a snapshot every 128 MiB of log (more with large values), 64 MiB of log kept below it, written and sent at up to 64 MiB "
+                        "a snapshot every 128 MiB of log (more with large values), 64 MiB of log kept below it, written and sent at up to 64 GiB "
                                 + "per second",
                         "links to members use BBR with the timing of geo, without compression",
                         "consistency check every 3600000 ms",

@@ -7,6 +7,8 @@ import io.tenure.raft.Message.InstallSnapshotReply;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how a leader sends its snapshot to a follower (paper, section 7). Every chunk also renews the lease. */
 final class SnapshotSendingTest {
@@ -159,12 +161,13 @@ final class SnapshotSendingTest {
         }
     }
 
-    @Test
-    void aTransferRespectsTheRateLimit() {
-        tuning.snapshotBytesPerSecondMax = 4096 * 10;
+    @ParameterizedTest
+    @CsvSource({"40960, 1000000000", "1000000000, 40960"})
+    void aTransferRespectsTheLowerRateLimit(long ofSettings, long ofChunk) {
+        tuning.snapshotBytesPerSecondMax = ofSettings;
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
-        leader.turn(new Input.SnapshotFetched(2, chunk(new EntryId(5, 1), 1 << 20, 0, 4096)));
+        leader.turn(new Input.SnapshotFetched(2, chunk(new EntryId(5, 1), 1 << 20, 0, 4096), ofChunk));
         leader.snapshotTasks.clear();
         leader.receive(2, new InstallSnapshotReply(2, 0, false, new EntryId(5, 1), 4096, false));
         keepLease(leader, 80);

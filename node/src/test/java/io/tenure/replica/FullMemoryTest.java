@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.model.snapshot.SnapshotValues;
+import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.RefusalCode;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,42 @@ final class FullMemoryTest {
         }
         cluster.nodes.passMillis(1_000);
         assertThat(writeUntilRefused(keys)).isEqualTo(keys);
+    }
+
+    private ClientReply backUp(BackupRequest.Builder request) {
+        return cluster.nodes.ask(ClientRequest.newBuilder().setBackup(request.setLeastIndex(cluster.lastIndex())));
+    }
+
+    @Test
+    void aStalledBackupFailsBeforeAWriteIsRefusedAndTheNextOneUsesASnapshot() {
+        int keys = (int) (LIMIT_BYTES * 6 / 10 / VALUE.length());
+        writeUntilRefused(keys);
+        long download = backUp(BackupRequest.newBuilder()).getBackup().getDownload();
+        cluster.nodes.passMillis(100);
+
+        for (int key = 0; key < 2 * keys; key++) {
+            assertThat(write(key % keys).getOutcome()).isEqualTo(Outcome.DONE);
+            assertThat(cluster.store().dataBytes()).isLessThan(cluster.store().dataBytesMax());
+        }
+
+        assertThat(backUp(BackupRequest.newBuilder().setDownload(download)).getReason())
+                .contains("writes needed the memory");
+        assertThat(cluster.store().retainedBytes()).isZero();
+        assertThat(backUp(BackupRequest.newBuilder()).getBackup().getDownload()).isZero();
+        cluster.nodes.await(() -> backUp(BackupRequest.newBuilder()).getBackup().getDownload() != 0);
+    }
+
+    @Test
+    void whatAClosedImageHasRetainedIsFreeWhileANewerOneIsOpen() {
+        writeUntilRefused(10);
+        SnapshotValues older = cluster.store().snapshot();
+        writeUntilRefused(10);
+        try (SnapshotValues _ = cluster.store().snapshot()) {
+            assertThat(cluster.store().retainedBytes()).isGreaterThan(9L * VALUE.length());
+            older.close();
+            write(10);
+            assertThat(cluster.store().retainedBytes()).isLessThan(VALUE.length());
+        }
     }
 
     @Test

@@ -36,8 +36,10 @@ final class PastFilesTest {
     }
 
     @Test
-    void frequentBackupsDoNotFillTheHistoryWithSnapshots() {
+    void frequentSnapshotsDoNotFillTheHistoryWithSnapshots() {
         past.start(1);
+        // While this backup has the image, each later one needs a snapshot.
+        past.done(ClientRequest.newBuilder().setBackup(BackupRequest.getDefaultInstance()));
         for (int i = 0; i < 4; i++) {
             ClientRequest.Builder backup = ClientRequest.newBuilder()
                     .setBackup(BackupRequest.newBuilder().setLeastIndex(past.fill(1)));

@@ -35,6 +35,20 @@ final class SnapshotScheduleTest {
     }
 
     @Test
+    void afterAHeadStartASnapshotMustGrowTwiceAsFastAsTheLog() {
+        int entryBytes = ENOUGH.get(0).length();
+        SnapshotSchedule schedule = new SnapshotSchedule(8L * entryBytes, 0, EntryId.NONE, 0, 1 << 20);
+        schedule.onStarted(new EntryId(7, 1));
+        schedule.isDue(ENOUGH, 8, false);
+        assertThat(schedule.isBehind(0)).isFalse();
+        for (long index = 9; index <= 12; index++) {
+            schedule.isDue(ENOUGH, index, false);
+        }
+        assertThat(schedule.isBehind(5L * entryBytes)).isTrue();
+        assertThat(schedule.isBehind(6L * entryBytes)).isFalse();
+    }
+
+    @Test
     void anExistingSnapshotIsReusedForAPeer() {
         SnapshotSchedule schedule = new SnapshotSchedule(1 << 20, 0, new EntryId(10, 1), 0, 0);
         schedule.onWanted(10);

@@ -23,13 +23,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pacing of snapshots, and how they are abandoned and retried when the disk is full. */
 final class SnapshotStageTest {
     private static final long LEFT_BYTES_MIN = 5_000;
     private static final EntryId LAST = new EntryId(7, 2);
     private static final int VALUES = 2_000;
-    private static final long NANOS_A_VALUE = 3_000;
+    private static final long NANOS_A_VALUE = 30_000;
 
     @TempDir
     private Path directory;
@@ -38,17 +40,19 @@ final class SnapshotStageTest {
     private final Inbox<SnapshotTask> tasks = new Inbox<>(4, () -> {});
     private final List<WrittenSnapshot> written = new ArrayList<>();
     private final StateMachine store = new StateMachine();
-    private boolean hasWrites = true;
+    private boolean mustGiveWay;
+    private long bytesPerSecondMax = 1L << 40;
     private long nowNanos;
     private int opened;
     private int closed;
 
     private SnapshotStage stage() {
         return new SnapshotStage(
-                new SnapshotStage.Destination(disk, directory.toString(), 1L << 40, LEFT_BYTES_MIN),
+                new SnapshotStage.Destination(disk, directory.toString(), bytesPerSecondMax, LEFT_BYTES_MIN),
                 () -> nowNanos,
                 tasks,
                 new SnapshotStage.Store(store, Runnable::run, new Wakeup()),
+                (now, writtenBytes) -> mustGiveWay,
                 written::add);
     }
 
@@ -90,52 +94,33 @@ final class SnapshotStageTest {
         int before = written.size();
         for (int turn = 0; written.size() == before; turn++) {
             assertThat(turn).isLessThan(100_000);
-            long beginNanos = nowNanos;
-            if (hasWrites && turn % 5 == 0) {
-                store.startLoad();
-                store.finishLoad(turn + 1);
-            }
             stage.doWork();
-            if (stage.wakeAtNanos() != Stage.NEVER) {
-                assertThat(stage.wakeAtNanos() - nowNanos).isGreaterThanOrEqualTo(nowNanos - beginNanos);
-                nowNanos = stage.wakeAtNanos();
-            }
+            nowNanos = stage.wakeAtNanos() == Stage.NEVER ? nowNanos : stage.wakeAtNanos();
         }
     }
 
-    /** The stage uses at most half a CPU, however high the rate limit is. */
     @Test
-    void theSnapshotWriterPausesForAsLongAsItHasWorked() {
-        ask();
-        run(stage());
-        assertThat(nowNanos).isGreaterThan(VALUES * 3 / 2 * NANOS_A_VALUE);
-    }
-
-    @Test
-    void onlyASnapshotForABackupIsLimitedToATenthOfACpu() {
+    void theWriterRestsAsLongAsItHasWorkedButOnlyWhileItMustGiveWay() {
         SnapshotStage stage = stage();
         long workNanos = VALUES * NANOS_A_VALUE;
-        stage.onWantedForBackup(LAST.index());
         ask();
         run(stage);
-        long firstNanos = nowNanos;
-        assertThat(firstNanos).isGreaterThan(9 * workNanos);
+        assertThat(nowNanos).isEqualTo(workNanos);
 
+        mustGiveWay = true;
         ask();
         run(stage);
-        assertThat(nowNanos - firstNanos).isLessThan(3 * workNanos);
+        assertThat(nowNanos - workNanos).isBetween(workNanos * 19 / 10, 2 * workNanos);
     }
 
-    @Test
-    void aSnapshotForABackupDoesNotSlowDownWithoutWrites() {
-        hasWrites = false;
-        long startNanos = TimeUnit.SECONDS.toNanos(1);
-        nowNanos = startNanos;
-        SnapshotStage stage = stage();
-        stage.onWantedForBackup(LAST.index());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRateLimitHoldsAtEitherPace(boolean givesWay) {
+        mustGiveWay = givesWay;
+        bytesPerSecondMax = 1_000_000;
         ask();
-        run(stage);
-        assertThat(nowNanos - startNanos).isLessThan(3 * VALUES * NANOS_A_VALUE);
+        run(stage());
+        assertThat(TimeUnit.NANOSECONDS.toMillis(nowNanos)).isBetween(1_900L, 2_100L);
     }
 
     @Test

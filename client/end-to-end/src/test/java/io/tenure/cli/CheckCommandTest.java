@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.client.ReadMode;
 import io.tenure.client.TenureClient;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.ForcedSnapshot;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.ForwardingDisk;
@@ -144,13 +145,12 @@ final class CheckCommandTest {
         }
     }
 
-    private int stopNodeWithSnapshot(ClusterWithPorts cluster) {
+    private int stopNodeWithSnapshot(ClusterWithPorts cluster) throws IOException {
         TenureClient client = cluster.client();
         client.set("key", "right");
         Await.until("all are equal", () -> KvRun.of(client, "check").exitCode() == 0);
-        String backup = KvRun.of(client, "backup", directory.resolve("backup").toString(), "-o", "json")
-                .out();
-        int node = Integer.parseInt(backup.replaceAll("(?s).*\"node\":(\\d+).*", "$1"));
+        int node = cluster.follower();
+        ForcedSnapshot.write(client, node);
         cluster.stop(node);
         return node;
     }

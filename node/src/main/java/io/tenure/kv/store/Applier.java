@@ -311,10 +311,14 @@ public final class Applier implements Stage {
             SnapshotHeader header = batch.snapshot().header().with(store.cluster());
             // If a newer snapshot was loaded meanwhile, the store is already past the requested index.
             boolean isAsked = header.last().index() == store.appliedIndex();
-            order(
-                    isAsked
-                            ? new SnapshotTask.Write(header, batch.snapshot().sessions(), store.snapshot())
-                            : new SnapshotTask.Decline(header.last()));
+            SnapshotTask task = isAsked
+                    ? new SnapshotTask.Write(header, batch.snapshot().sessions(), store.snapshot())
+                    : new SnapshotTask.Decline(header.last());
+            if (batch.snapshot().backup() == null) {
+                order(task);
+            } else {
+                batch.snapshot().backup().complete(task);
+            }
         }
     }
 

@@ -9,7 +9,6 @@ import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The hash table of keys and values. A directory maps a hash prefix to a {@link Bucket}, whose slots point to records
@@ -100,10 +99,8 @@ final class KeyTable {
     private long imagesTaken;
     /** The images that have not yet read all their buckets. */
     private final List<Image> unread = new ArrayList<>();
-    /** The number of open images. An image still reads records after it has read all buckets. */
-    private final AtomicInteger recordsRead = new AtomicInteger();
-
-    private boolean slabsAreInImage;
+    /** The images that retain slabs. An image still reads records after it has read all buckets. */
+    private final List<Image> open = new ArrayList<>();
 
     private boolean isCompactionDeferred;
     private int movesDue;
@@ -163,7 +160,7 @@ final class KeyTable {
         // The old buckets never change again, so images need no copies of them.
         unread.clear();
         slabs = new Slabs(bounds);
-        slabsAreInImage = false;
+        open.clear();
         size = 0;
         countedKeys = 0;
         slotCount = first.size();
@@ -206,7 +203,7 @@ final class KeyTable {
     long overheadBytes() {
         releaseClosedImages();
         long kept = heldBytes() - dataBytes() - Slabs.FREE_SLABS * slabs.headBytes() - Bucket.EMPTY_BYTES;
-        return Math.max(slabs.unusableBytes(), slabsAreInImage ? kept : 0);
+        return Math.max(slabs.unusableBytes(), open.isEmpty() ? 0 : kept);
     }
 
     /** Returns the part of {@link #overheadBytes} that remains without images. */
@@ -215,9 +212,10 @@ final class KeyTable {
     }
 
     private void releaseClosedImages() {
-        if (slabsAreInImage && recordsRead.get() == 0) {
-            slabsAreInImage = false;
-            slabs.endImages();
+        for (int i = open.size() - 1; i >= 0; i--) {
+            if (open.get(i).isClosed) {
+                slabs.endImage(open.remove(i).number);
+            }
         }
     }
 
@@ -558,10 +556,9 @@ final class KeyTable {
     /** Returns a point-in-time view, which the caller must close. Call it on the writer's thread. */
     Image image() {
         imagesTaken++;
-        recordsRead.incrementAndGet();
-        slabsAreInImage = true;
-        Image image = new Image(imagesTaken, directory.clone(), slabs.beginImage(), size);
+        Image image = new Image(imagesTaken, directory.clone(), slabs.beginImage(imagesTaken), size);
         unread.add(image);
+        open.add(image);
         return image;
     }
 
@@ -587,6 +584,7 @@ final class KeyTable {
 
         private final Slabs imageSlabs = slabs;
         private byte[][] records;
+        private volatile boolean isClosed;
         private final int count;
         private int next;
 
@@ -664,10 +662,8 @@ final class KeyTable {
         @Override
         public void close() {
             untaken = null;
-            if (records != null) {
-                records = null;
-                recordsRead.decrementAndGet();
-            }
+            records = null;
+            isClosed = true;
         }
     }
 }

@@ -6,6 +6,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.TreeMap;
 
 /**
  * Stores key-value records in large arrays, called slabs, so the GC has few objects to trace. {@link KeyTable} compacts
@@ -106,7 +107,11 @@ final class Slabs {
     /** Bytes of released slabs that an image still references. */
     private long retainedBytes;
 
-    private boolean isImageHeld;
+    /** That memory by the numbers of the open images. A slab counts for the newest image that references it. */
+    private final TreeMap<Long, Long> retainedByImage = new TreeMap<>();
+
+    /** The number of the newest open image, or 0. */
+    private long newestImage;
 
     Slabs(MemoryBounds bounds) {
         this.regionBytes = bounds.regionBytes();
@@ -326,14 +331,17 @@ final class Slabs {
         long bytes = heapBytes(slabs[number].length);
         heldBytes -= bytes;
         unusableBytes -= bytes - arrayBytes(slabs[number].length);
-        retainedBytes += isInImage(number) ? bytes : 0;
+        if (isInImage(number)) {
+            retainedBytes += bytes;
+            retainedByImage.merge(newestImage, bytes, Long::sum);
+        }
         SLABS.setRelease(slabs, number, null);
         freeNumbers.add(number);
         compacting = compacting == number ? 0 : compacting;
     }
 
     private boolean isInImage(int number) {
-        return isImageHeld && imagesBefore[number] < imagesTaken;
+        return imagesBefore[number] < newestImage;
     }
 
     /**
@@ -411,19 +419,27 @@ final class Slabs {
         return (double) live[number] / (isClosedEarly ? slabs[number].length : used[number]);
     }
 
-    /** Returns the current slabs for an image. They are not compacted until {@link #endImages}. */
-    byte[][] beginImage() {
-        isImageHeld = true;
-        imagesTaken++;
+    /** Returns the current slabs for an image, whose numbers must rise. They are not compacted until it ends. */
+    byte[][] beginImage(long image) {
+        imagesTaken = image;
+        newestImage = image;
+        retainedByImage.put(image, 0L);
         // What is appended from now on goes to a slab that no image references.
         closeHead();
         compacting = 0;
         return slabs.clone();
     }
 
-    void endImages() {
-        isImageHeld = false;
-        retainedBytes = 0;
+    /** Stops counting what an image has retained, unless an older one may reference the same slabs. */
+    void endImage(long image) {
+        long bytes = retainedByImage.remove(image);
+        Long older = retainedByImage.lowerKey(image);
+        if (older == null) {
+            retainedBytes -= bytes;
+        } else {
+            retainedByImage.merge(older, bytes, Long::sum);
+        }
+        newestImage = retainedByImage.isEmpty() ? 0 : retainedByImage.lastKey();
     }
 
     /** Returns the memory of all slabs, including those that only images retain. */

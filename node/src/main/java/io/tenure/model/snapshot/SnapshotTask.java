@@ -3,7 +3,7 @@ package io.tenure.model.snapshot;
 import io.tenure.raft.EntryId;
 import java.util.List;
 
-/** A task that the applier gives to the snapshot stage. */
+/** A task that the applier gives to the snapshot stage, or to a backup. */
 public sealed interface SnapshotTask {
     /** Writes a snapshot. {@code values} stays at {@code header.last()} while later entries are applied. */
     record Write(SnapshotHeader header, List<SessionRecord> sessions, SnapshotValues values) implements SnapshotTask {}

@@ -48,8 +48,6 @@ public final class SnapshotWriter implements AutoCloseable {
 
     private static final int UNSYNCED_BYTES_MAX = 1 << 20;
 
-    private final Disk disk;
-    private final String path;
     private final DiskFile file;
     private final long revisionsIndex;
     private final EncodedField encoded = new EncodedField();
@@ -70,12 +68,15 @@ public final class SnapshotWriter implements AutoCloseable {
      * storage format.
      */
     public SnapshotWriter(Disk disk, String directory, SnapshotHeader header) throws IOException {
+        this(disk.openNew(directory + '/' + TEMPORARY), header);
+    }
+
+    /** Like the other constructor, but writes into an empty file of the caller's choice, which it then owns. */
+    public SnapshotWriter(DiskFile file, SnapshotHeader header) {
         if (!header.format().isLatest()) {
             throw new IllegalArgumentException("a snapshot of data that is not converted yet: " + header.format());
         }
-        this.disk = disk;
-        this.path = directory + '/' + TEMPORARY;
-        file = disk.openNew(path);
+        this.file = file;
         revisionsIndex = header.format().revisionsIndex();
         ascii(Format.SNAPSHOT).number(Format.LATEST).line();
         ascii(LAST)
@@ -168,12 +169,6 @@ public final class SnapshotWriter implements AutoCloseable {
     @Override
     public void close() throws IOException {
         file.close();
-    }
-
-    /** Closes and deletes the file, to free its disk space. */
-    public void abandon() throws IOException {
-        file.close();
-        disk.delete(path);
     }
 
     private void flushIfFull() throws IOException {

@@ -15,6 +15,7 @@ import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.MoveLeaderRequest;
 import io.tenure.cli.KvRun;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.ForcedSnapshot;
 import io.tenure.server.cli.TenureRun;
 import io.tenure.transport.Await;
 import java.io.ByteArrayInputStream;
@@ -167,6 +168,7 @@ final class EtcdctlTest {
             // The node itself verifies the first part of the file, so the corruption must follow that.
             etcdctl(single.etcdAddress(0), "v".repeat(100_000), "put", "first").succeeded();
             etcdctl(single.etcdAddress(0), "put key intact").succeeded();
+            ForcedSnapshot.write(single.client(), 0);
             save(single, 0, own.resolve("first.db")).succeeded();
             Path snapshot = single.directory(0).resolve("snapshot.txt");
             Files.writeString(snapshot, Files.readString(snapshot).replace("intact", "broken"));

@@ -14,10 +14,9 @@ import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
 import io.tenure.api.etcd.proto.WatchResponse;
-import io.tenure.cli.KvRun;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.ForcedSnapshot;
 import io.tenure.transport.Await;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +56,7 @@ final class OldWatchesTest {
     }
 
     @Test
-    void aWatchResumesAfterOtherWritesHaveFilledTheRingAndAfterABackupAndARestart() throws Exception {
+    void aWatchResumesAfterOtherWritesHaveFilledTheRingAndAfterASnapshotAndARestart() throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts("old", directory, 1)) {
             cluster.setEtcdPorts(id -> true, "versionBytesMax: 1 MiB");
             cluster.startAll();
@@ -70,7 +69,7 @@ final class OldWatchesTest {
                                 .getHeader()
                                 .getRevision()
                         + 1;
-                backUp(cluster, "first");
+                ForcedSnapshot.write(cluster.client(), 0);
                 GrpcStream<WatchRequest, WatchResponse> stream = watch(etcd, start);
                 etcd.await(Rpc.PUT, put("k1", "a \n\u00e9").setLease(7).build());
                 etcd.await(Rpc.PUT, put("k2", "").build());
@@ -87,7 +86,7 @@ final class OldWatchesTest {
 
                 assertThat(eventsOf(watch(etcd, start))).isEqualTo(current);
             }
-            backUp(cluster, "second");
+            ForcedSnapshot.write(cluster.client(), 0);
             cluster.stop(0);
             cluster.start(0);
             cluster.awaitEtcdPort(0);
@@ -96,12 +95,5 @@ final class OldWatchesTest {
                 assertThat(eventsOf(watch(etcd, start))).isEqualTo(current);
             }
         }
-    }
-
-    /** A backup makes the node write a snapshot. */
-    private void backUp(ClusterWithPorts cluster, String name) {
-        Path file = directory.resolve(name);
-        KvRun.of(cluster.client(), "backup", file.toString());
-        assertThat(Files.exists(file)).isTrue();
     }
 }

@@ -67,7 +67,7 @@ final class ApplierTest {
     }
 
     private static ApplyBatch batch(long index, Entry entry) {
-        SnapshotRequest order = new SnapshotRequest(SampleHeaders.of(new EntryId(index, 1), 0, 0, 0), List.of());
+        SnapshotRequest order = new SnapshotRequest(SampleHeaders.of(new EntryId(index, 1), 0, 0, 0), List.of(), null);
         return new ApplyBatch(1, 0, true, index, null, List.of(entry), order, List.of(), List.of(), List.of());
     }
 

@@ -1,9 +1,17 @@
 package io.tenure.replica.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.store.StateMachine;
 import io.tenure.model.request.BackupRead;
 import io.tenure.model.request.Response;
+import io.tenure.model.snapshot.SnapshotHeader;
+import io.tenure.model.snapshot.SnapshotTask;
+import io.tenure.model.snapshot.SnapshotValues;
+import io.tenure.protocol.SnapshotCheck;
 import io.tenure.raft.EntryId;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -17,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupStageTest {
     private static final long BYTES_PER_SECOND = 2048;
 
+    private static final int KEYS = 1_000;
+
     @TempDir
     Path directory;
 
@@ -34,18 +45,49 @@ final class BackupStageTest {
     private final Inbox<BackupRead> requests = new Inbox<>(2, () -> {});
     private final Inbox<Response> responses = new Inbox<>(2, () -> {});
     private final List<Long> wanted = new ArrayList<>();
+    private final List<CompletableFuture<SnapshotTask>> ordered = new ArrayList<>();
+    private StateMachine store;
+    private boolean mustGiveWay;
     private long nowNanos;
     private long abandoned;
     private Path snapshot;
     private BackupStage stage;
 
+    /** A store without free memory gives no image, so backups need the file. */
     @BeforeEach
     void createTheStage() {
         snapshot = directory.resolve("snapshot.txt");
-        BackupStage.Source source = new BackupStage.Source(
-                disk, snapshot.toString(), () -> 20, () -> true, wanted::add, () -> abandoned, () -> 77);
-        stage = new BackupStage(source, () -> nowNanos, BYTES_PER_SECOND, requests, responses);
+        createStage(new MemoryBounds(1 << 20, 1 << 21, 0), BYTES_PER_SECOND);
+    }
+
+    private void createStage(MemoryBounds memory, long bytesPerSecondMax) {
+        store = new StateMachine(memory);
+        load(20);
+        stage = new BackupStage(
+                new BackupStage.Source(disk, snapshot.toString(), wanted::add, () -> abandoned, () -> 77),
+                new BackupStage.Images(store, ordered::add, () -> {}),
+                () -> nowNanos,
+                new BackupStage.Speed(bytesPerSecondMax, now -> mustGiveWay),
+                requests,
+                responses);
         stage.onStart();
+    }
+
+    private void load(long index) {
+        store.startLoad();
+        store.loadHeader(header(index));
+        IntStream.range(0, KEYS).forEach(key -> store.load(KeyValue.of("key" + key, "v".repeat(1_000))));
+        store.finishLoad(index);
+    }
+
+    private static SnapshotHeader header(long index) {
+        return SampleHeaders.of(new EntryId(index, 1), 0, 0, 0);
+    }
+
+    private SnapshotValues giveImage() {
+        SnapshotValues values = store.snapshot();
+        ordered.getLast().complete(new SnapshotTask.Write(header(store.appliedIndex()), List.of(), values));
+        return values;
     }
 
     @AfterEach
@@ -64,8 +106,10 @@ final class BackupStageTest {
 
     /** A request for an index that is never reached would mask all other requests for a snapshot. */
     @Test
-    void aNodeThatIsBehindAsksForNoSnapshot() {
+    void aNodeThatIsBehindAsksForNoSnapshotAndNoImage() {
+        createStage(MemoryBounds.NONE, BYTES_PER_SECOND);
         assertThat(part(0, 21, 0).isBehind()).isTrue();
+        assertThat(ordered).isEmpty();
         assertThat(wanted).isEmpty();
     }
 
@@ -84,22 +128,69 @@ final class BackupStageTest {
     }
 
     @Test
-    void aDownloadGetsAnEighthOfTheRateOnlyWhileWritesArrive() throws IOException {
-        int rate = 64 << 20;
+    void aDownloadSlowsDownOnlyWhileItMustGiveWay() throws IOException {
+        int rate = 1 << 30;
+        createStage(MemoryBounds.NONE, rate);
+        long bytes = writeSnapshot(10).length;
+        part(0, 10, 0);
+        mustGiveWay = true;
+        part(0, 10, 0);
+        long quickNanos = nowNanos;
+        part(0, 10, 0);
 
-        BackupStage.Source source =
-                new BackupStage.Source(disk, snapshot.toString(), () -> 20, () -> true, wanted::add, () -> 0, () -> 0);
-        stage = new BackupStage(source, () -> nowNanos, rate, requests, responses);
-        writeSnapshot(10);
-        int bytes = part(0, 10, 0).data().length;
-        long startNanos = nowNanos;
-        part(0, 10, 0);
-        assertThat(nowNanos - startNanos).isEqualTo(TimeUnit.SECONDS.toNanos(bytes) / (rate / 8));
+        assertThat(quickNanos).isEqualTo(TimeUnit.SECONDS.toNanos(bytes) / rate);
+        assertThat(nowNanos - quickNanos).isEqualTo(BackupStage.GIVING_WAY.pauseNanos(0, bytes));
+    }
 
-        nowNanos = TimeUnit.SECONDS.toNanos(1);
-        part(0, 10, 0);
-        part(0, 10, 0);
-        assertThat(nowNanos).isEqualTo(TimeUnit.SECONDS.toNanos(1) + TimeUnit.SECONDS.toNanos(bytes) / rate);
+    /** It reads as the client of every version does, which stops at the total of the latest part. */
+    @Test
+    void withoutAFreshSnapshotABackupIsStreamedFromAnImage() throws IOException {
+        createStage(MemoryBounds.NONE, 1 << 30);
+        writeSnapshot(9);
+        Response.BackupPart part = part(0, 10, 0);
+        giveImage();
+        SnapshotCheck check = new SnapshotCheck(0);
+        long offset = 0;
+        while (offset < part.totalBytes()) {
+            part = part(part.download(), 0, offset);
+            check.add(ByteString.copyFrom(part.data()));
+            offset += part.data().length;
+        }
+
+        assertThat(check.verify()).isEqualTo(new SnapshotCheck.Contents(KEYS, 20, part.totalBytes()));
+        assertThat(wanted).isEmpty();
+        assertThat(stage.wakeAtNanos()).as("the download has ended").isEqualTo(Stage.NEVER);
+    }
+
+    @Test
+    void aSecondBackupAtTheSameTimeWaitsForASnapshot() {
+        createStage(MemoryBounds.NONE, 1 << 30);
+        assertThat(part(0, 10, 0).download()).isNotZero();
+        assertThat(part(0, 10, 0).download()).isZero();
+        assertThat(ordered).hasSize(1);
+        assertThat(wanted).containsExactly(10L);
+    }
+
+    @Test
+    void anImageIsDroppedWhenASnapshotReplacesTheData() {
+        createStage(MemoryBounds.NONE, 1 << 30);
+        long download = part(0, 10, 0).download();
+        SnapshotValues values = giveImage();
+        load(30);
+
+        assertThat(refusal(download, 10)).contains("loaded the leader's snapshot");
+        assertThatThrownBy(values::next).as("it is closed").isInstanceOf(RuntimeException.class);
+        assertThat(part(0, 10, 0).download()).as("the next has an image").isNotZero();
+    }
+
+    @Test
+    void anImageThatArrivesAfterItsReaderHasGoneIsClosed() {
+        createStage(MemoryBounds.NONE, 1 << 30);
+        long download = part(0, 10, 0).download();
+        nowNanos += BackupStage.IDLE_NANOS_MAX;
+
+        assertThat(refusal(download, 10)).contains("idle for too long");
+        assertThatThrownBy(giveImage()::next).as("it is closed").isInstanceOf(RuntimeException.class);
     }
 
     @Test
@@ -145,8 +236,7 @@ final class BackupStageTest {
     }
 
     private byte[] writeSnapshot(long index) throws IOException {
-        try (SnapshotWriter writer =
-                new SnapshotWriter(disk, directory.toString(), SampleHeaders.of(new EntryId(index, 1), 0, 0, 0))) {
+        try (SnapshotWriter writer = new SnapshotWriter(disk, directory.toString(), header(index))) {
             writer.value(KeyValue.of("key", Long.toString(index).repeat(2000)));
             writer.finish();
         }
@@ -165,7 +255,7 @@ final class BackupStageTest {
     private Response ask(BackupRead read) {
         requests.add(read);
         List<Response> taken = new ArrayList<>();
-        for (int turn = 0; turn < 2 && taken.isEmpty(); turn++) {
+        for (int turn = 0; turn < 4 && taken.isEmpty(); turn++) {
             nowNanos = Math.max(nowNanos, stage.wakeAtNanos());
             stage.doWork();
             responses.drain(taken::add, 2);

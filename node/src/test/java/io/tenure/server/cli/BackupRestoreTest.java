@@ -21,6 +21,7 @@ import io.tenure.client.members.ChangeOptions;
 import io.tenure.client.members.MemberChange;
 import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.ForcedSnapshot;
 import io.tenure.server.TenureNode;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.MetadataFiles;
@@ -150,7 +151,7 @@ final class BackupRestoreTest {
         RequestId old = new RequestId((strangers.term() + 1) << 32 | 1, 1, 1, "key", "old");
         assertThatThrownBy(() -> restored.ask(old)).isInstanceOf(OutcomeUnknownException.class);
 
-        takeBackup(restored);
+        ForcedSnapshot.write(restored, 0);
         running.pop().close();
         running.pop().close();
         TenureClient restarted = start("restored");
@@ -203,6 +204,7 @@ final class BackupRestoreTest {
     @Test
     void aFailedBackupLeavesTheEarlierOneAndNoTemporaryFile() throws Exception {
         ClusterWithPorts cluster = startOld(1, "");
+        ForcedSnapshot.write(cluster.client(), 0);
         takeBackup(cluster.client());
         byte[] earlier = Files.readAllBytes(backup);
         assertThat(KvRun.of(cluster.client(), "backup", directory.toString()).err())

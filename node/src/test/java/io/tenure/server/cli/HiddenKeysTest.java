@@ -21,6 +21,7 @@ import io.tenure.client.logic.value.PositionToken;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.ForcedSnapshot;
 import io.tenure.server.NativeLeases;
 import io.tenure.storage.wal.OldLogs;
 import io.tenure.transport.Await;
@@ -116,7 +117,7 @@ final class HiddenKeysTest {
                     .map(KeyEntry::key)
                     .containsExactly("plain", "svc");
             assertThat(client.at(lastRevision).readBytes(LEASE_KEY).bytes()).isEmpty();
-            kv("backup", directory.resolve("backup").toString());
+            ForcedSnapshot.write(client, 0);
         }
         assertThat(cluster.httpGet(0, "/keys?at=" + lastRevision))
                 .contains("\"svc\"")

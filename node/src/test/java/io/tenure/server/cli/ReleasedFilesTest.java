@@ -12,6 +12,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;
 import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.ForcedSnapshot;
 import io.tenure.server.NativeLeases;
 import io.tenure.server.TenureNode;
 import io.tenure.storage.entry.Format;
@@ -231,8 +232,9 @@ final class ReleasedFilesTest {
         assertThat(client.timeToLive("lock").orElseThrow()).isBetween(Duration.ofHours(23), Duration.ofHours(24));
     }
 
-    /** A new backup shows the users and members that the node has loaded. */
+    /** A new backup shows the users and members that the node has loaded. Its next start reads the same file. */
     private String backUp() throws IOException {
+        ForcedSnapshot.write(client, 0);
         Path file = directory.resolve("new.backup");
         KvRun run = KvRun.of(client, "backup", file.toString());
         assertThat(run.exitCode()).as(run.err()).isZero();

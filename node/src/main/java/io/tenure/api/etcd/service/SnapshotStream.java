@@ -35,10 +35,11 @@ final class SnapshotStream implements Waiter {
     private final MessageDigest digest;
     private final BackupRequest.Builder next = BackupRequest.newBuilder();
     private LocalNode.Download download;
+    private ByteString header;
 
-    /** What was not sent yet of the whole file, once its size is known. */
-    private long leftBytes;
+    private long sentBytes;
 
+    /** The size of the backup without its trailer. Until the last part, it may be an estimate. */
     private long backupBytes;
 
     /** The size of the snapshot that the node is writing, and when that last changed. */
@@ -57,6 +58,7 @@ final class SnapshotStream implements Waiter {
     void begin() {
         exchange.require(Rights.ADMIN, () -> {
             download = node.openBackup(exchange.caller(), reply -> exchange.later(0, () -> onReply(reply)));
+            header = ByteString.copyFrom(download.header().toBytes());
             exchange.whenOver(download::close);
             barriers.awaitAll(this);
         });
@@ -101,10 +103,8 @@ final class SnapshotStream implements Waiter {
     }
 
     private void onPart(BackupReply part) {
+        backupBytes = header.size() + part.getTotalBytes();
         if (next.getDownload() == 0) {
-            ByteString header = ByteString.copyFrom(download.header().toBytes());
-            backupBytes = header.size() + part.getTotalBytes();
-            leftBytes = backupBytes + BackupTrailer.bytesAfter(backupBytes);
             send(header);
         }
         send(check.add(part.getData()));
@@ -134,10 +134,10 @@ final class SnapshotStream implements Waiter {
     }
 
     private SnapshotResponse response(ByteString blob) {
-        leftBytes -= blob.size();
+        sentBytes += blob.size();
         return SnapshotResponse.newBuilder()
                 .setHeader(headers.at(next.getLeastIndex()))
-                .setRemainingBytes(leftBytes)
+                .setRemainingBytes(backupBytes + BackupTrailer.bytesAfter(backupBytes) - sentBytes)
                 .setBlob(blob)
                 .build();
     }
