@@ -245,8 +245,10 @@ public record RandomHttpRequests(Arguments draw, ToLongFunction<List<ByteString>
     /** Selects the keys that a prefix, a start and an end all allow. */
     public Selection select(String method, String path) {
         Request request = Request.of(method, path);
-        String prefix = draw.oneIn(5) ? "" : draw.prefix();
-        request = prefix.isEmpty() && draw.oneIn(2) ? request : request.with("prefix=" + prefix);
+        String prefix =
+                draw.oneIn(5) ? "" : draw.oneIn(4) ? draw.textKey().replaceFirst("[^/]*\\z", "") : draw.prefix();
+        request =
+                prefix.isEmpty() && draw.oneIn(2) ? request : request.with("prefix=" + encode(Arguments.text(prefix)));
         KeySpan.Builder span = Scans.prefix(Arguments.text(prefix)).toBuilder();
         if (draw.oneIn(4)) {
             ByteString start = key();

@@ -35,7 +35,19 @@ public record Arguments(
             new User("carol", List.of("a"), List.of()),
             new User("dave", List.of(""), List.of("c", "a/b")));
     public static final List<ByteString> KEYS = Stream.concat(
-                    Stream.of("a/", "a/1", "a/b", "a/b/1", "a/b/2", "a/b/\u00e4", "a/c", "a0", "b/1", "b/x y\n", "c")
+                    Stream.of(
+                                    "a/",
+                                    "a/1",
+                                    "a/b",
+                                    "a/b/1",
+                                    "a/b/2",
+                                    "a/b/\u00e4",
+                                    "a/c",
+                                    "a0",
+                                    "b/1",
+                                    "b/x y\n",
+                                    "b/\u00e4/1",
+                                    "c")
                             .map(ByteString::copyFromUtf8),
                     Stream.of(ByteString.fromHex("622fff00")))
             .toList();
@@ -107,11 +119,11 @@ public record Arguments(
         return oneIn(3) ? around(limit) : random.nextInt(1, Math.min(limit, 3) + 1);
     }
 
-    /** Returns the keys that the user may write, or else read. Sometimes it returns all keys. */
+    /** Returns the keys that the user may write, sometimes those that it may read, and rarely all keys. */
     public List<ByteString> keys() {
-        Predicate<ByteString> right = user.writePrefixes().isEmpty() ? user::mayRead : user::mayWrite;
+        Predicate<ByteString> right = user.writePrefixes().isEmpty() || oneIn(8) ? user::mayRead : user::mayWrite;
         List<ByteString> own = allKeys.stream().filter(right).toList();
-        return own.isEmpty() || oneIn(12) ? allKeys : own;
+        return own.isEmpty() || oneIn(20) ? allKeys : own;
     }
 
     /** Returns any key, and rarely one around the size limit. */
@@ -119,10 +131,14 @@ public record Arguments(
         return oneIn(40) ? text("a/b/" + "k".repeat(around(sizes.keyBytesMax()) - 4)) : pick(keys());
     }
 
-    /** Returns a key that exists, if the user has one. */
+    /** Returns a key that exists, or sometimes one with a TTL, if the user has one. */
     public ByteString presentKey() {
-        List<ByteString> found =
-                keys().stream().filter(key -> version(key).hasValue()).toList();
+        boolean needsTtl = oneIn(4);
+        List<ByteString> found = keys().stream()
+                .filter(key -> needsTtl
+                        ? version(key).getDeadlineMillis() != 0
+                        : version(key).hasValue())
+                .toList();
         return found.isEmpty() ? key() : pick(found);
     }
 

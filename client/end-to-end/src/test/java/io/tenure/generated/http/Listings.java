@@ -81,7 +81,7 @@ final class Listings {
             ByteString delimiters = Arguments.text(draw.pick(List.of("/", "/", "b", " /")));
             scan.getGroupingBuilder()
                     .setDelimiters(delimiters)
-                    .setPrefixLength(range.prefix().length());
+                    .setPrefixLength(Arguments.text(range.prefix()).size());
             request = request.with("delimiters=" + HttpMeaning.encode(delimiters));
         }
         Response first = Response.to(run, past == null ? request : request.with(past.parameter()));

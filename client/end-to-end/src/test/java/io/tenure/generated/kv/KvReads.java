@@ -32,7 +32,7 @@ public final class KvReads {
             new Call("kv get", 2, KvReads::get),
             new Call("kv mget", 1, KvReads::getMany),
             new Call("kv ttl", 1, KvReads::timeToLive),
-            new Call("kv scan", 3, KvReads::scan),
+            new Call("kv scan", 5, KvReads::scan),
             new Call("kv watch", 2, KvReads::watch),
             new Call("kv history", 3, History::draw));
 

@@ -26,6 +26,7 @@ import io.tenure.reference.random.Arguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,18 +47,26 @@ public final class KvWrites {
 
     private KvWrites() {}
 
-    /** Sometimes adds the option for a condition, which applies to the key of each step. */
+    /** Often adds the options for conditions, which apply to the key of each step. */
     private static void drawCondition(Run run, KvCommand command, TransactionRequest.Builder txn) {
-        if (run.draw().oneIn(2)) {
+        Map<KeyCondition.TestCase, KeyCondition.Builder> byKind = new EnumMap<>(KeyCondition.TestCase.class);
+        while (run.draw().random().nextInt(5) < 3) {
             KeyCondition.Builder condition =
                     new Typed(run.draw()).drawCondition(txn.getSteps(0).getKey());
-            txn.getStepsList().forEach(step -> txn.addConditions(condition.setKey(step.getKey())));
-            switch (condition.getTestCase()) {
+            byKind.put(condition.getTestCase(), condition);
+        }
+        if (byKind.values().stream().anyMatch(each -> each.hasPresent() && !each.getPresent())) {
+            byKind.remove(KeyCondition.TestCase.VALUE);
+        }
+        txn.getStepsList()
+                .forEach(step -> byKind.values().forEach(each -> txn.addConditions(each.setKey(step.getKey()))));
+        byKind.forEach((kind, condition) -> {
+            switch (kind) {
                 case PRESENT -> command.flag(condition.getPresent() ? "--if-present" : "--if-absent", true);
                 case VALUE -> command.option("--if-value", condition.getValue());
                 default -> command.option("--if-revision", condition.getRevision());
             }
-        }
+        });
     }
 
     private static void set(Run run) throws IOException {
@@ -284,7 +293,7 @@ public final class KvWrites {
 
     /** The command saves the fencing token. The lock's value names the process, so it comes from the history. */
     private static void lock(Run run) throws IOException {
-        ByteString key = Arguments.text(run.draw().textKey());
+        ByteString key = Arguments.text(run.draw().textKey().replaceFirst("^-", ""));
         Path token = run.cluster().directory().resolve("fencing-token");
         KvCommand command = new KvCommand(run, "lock")
                 .flag(key.toStringUtf8(), true)

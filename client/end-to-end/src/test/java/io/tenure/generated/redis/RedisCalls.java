@@ -75,7 +75,10 @@ public final class RedisCalls {
     }
 
     static List<List<String>> several(Redis redis, int countMax) {
+        boolean onlyReads = redis.run.draw().oneIn(5);
         return Stream.generate(redis.commands::next)
+                .filter(words ->
+                        !(onlyReads && RedisCommands.rowOf(words.getFirst()).isWrite()))
                 .limit(redis.run.draw().random().nextInt(1, countMax + 1))
                 .toList();
     }

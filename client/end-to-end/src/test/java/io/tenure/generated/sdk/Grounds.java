@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.DeniedException;
 import io.tenure.client.HistoryUnavailableException;
 import io.tenure.client.InvalidRequestException;
+import io.tenure.client.OutcomeUnknownException;
 import io.tenure.generated.Cluster;
 import io.tenure.generated.Run;
 import io.tenure.protocol.proto.KeySpan;
@@ -79,11 +80,20 @@ public record Grounds(boolean isDenied, boolean isInvalid, boolean isGone, boole
         return isDenied || isInvalid || isGone;
     }
 
+    /** A busy machine makes the client retry. It then cannot know that the first attempt was denied too. */
+    static <T> T refusedAtOnce(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (OutcomeUnknownException e) {
+            throw e.getCause() instanceof DeniedException denial ? denial : e;
+        }
+    }
+
     /** Makes a call of the SDK. Returns whether it was served, and then has passed its result to {@code check}. */
     <T> boolean judge(Run run, String name, Supplier<T> call, Consumer<T> check) {
         T result;
         try {
-            result = call.get();
+            result = refusedAtOnce(call);
         } catch (InvalidRequestException e) {
             assertThat(
                             e instanceof DeniedException

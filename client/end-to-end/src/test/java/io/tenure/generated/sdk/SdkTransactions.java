@@ -53,7 +53,7 @@ public final class SdkTransactions {
     public static Run.Verdict check(Run run, String name, TransactionRequest meaning, Supplier<WriteResult> call) {
         WriteResult result;
         try {
-            result = call.get();
+            result = Grounds.refusedAtOnce(call);
         } catch (InvalidRequestException e) {
             Run.Verdict verdict = run.evaluate(meaning);
             assertThat(e instanceof DeniedException ? verdict.isDenied() : verdict.isInvalid())
