@@ -190,6 +190,7 @@ public final class SdkWrites {
                 || !keeps) {
             return;
         }
+        run.model().correctDeadline(key, -KEPT_MILLIS);
         long revision = run.newest();
         assertThat(form.call(c -> c.renew(renewal), c -> c.renewAsync(renewal))
                         .steps()
