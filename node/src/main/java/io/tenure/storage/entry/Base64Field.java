@@ -6,9 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The form of binary values: {@code \b} and the whole value in Base64 (RFC 4648, with padding). The JDK converts only
- * whole arrays, which costs two more copies, and version 17 has no vector code for it without AVX-512. So this class
- * converts two characters at a time, with tables.
+ * The form of binary values: {@code \b} and the whole value in Base64 (RFC 4648, with padding). This class converts two
+ * characters at a time, with tables. {@link Base64Blocks} is faster for whole blocks.
  */
 public final class Base64Field {
     static final int MARK_BYTES = 2;
@@ -58,9 +57,8 @@ public final class Base64Field {
         return from == to ? 0 : (to - from) / 4 * 3 - (line[to - 1] == '=' ? 1 : 0) - (line[to - 2] == '=' ? 1 : 0);
     }
 
-    /** Appends the next block of a value that ends at {@code end}, and returns the position after that block. */
-    static int encodeBlock(byte[] source, int from, int end, GrowingBytes target) {
-        int to = from + Math.min(end - from, BLOCK_BYTES);
+    /** Appends the rest of a value, which is less than a block, and returns {@code to}. */
+    static int encodeRest(byte[] source, int from, int to, GrowingBytes target) {
         byte[] text = target.reserve(BLOCK_CHARS);
         int written = target.size();
         int at = from;

@@ -27,6 +27,9 @@ final class FieldDecoder {
     private final byte[] sequence = new byte[4];
     private byte[] bytes = new byte[256];
 
+    /** Null until a value needs it. */
+    private Base64Blocks blocks;
+
     private int size;
     private boolean isBinary;
 
@@ -94,10 +97,21 @@ final class FieldDecoder {
             int blockStart = at;
             blockEnd = at + Math.min(end - at, Base64Field.BLOCK_CHARS);
             reserve(blockEnd - at + Base64Field.SPARE_BYTES);
-            at = Base64Field.decode(line, blockStart, blockEnd, end, bytes, size);
+            at = decodeWholeBlock(line, blockStart, blockEnd)
+                    ? blockEnd
+                    : Base64Field.decode(line, blockStart, blockEnd, end, bytes, size);
             size += Base64Field.decodedLength(line, blockStart, at);
         }
         return at;
+    }
+
+    /** It first looks for the end of the field, at which the JDK would throw. */
+    private boolean decodeWholeBlock(byte[] line, int from, int to) {
+        if (to - from < Base64Field.BLOCK_CHARS || LineFormat.endOfField(line, from, to) < to) {
+            return false;
+        }
+        blocks = blocks == null ? new Base64Blocks() : blocks;
+        return blocks.decode(line, from, bytes, size);
     }
 
     private int decodeChunk(byte[] line, int from, int chunkEnd, int end) {

@@ -166,7 +166,7 @@ public final class LineFormat {
 
     /** Returns the position of the first space, or {@code to} if there is none. */
     public static int endOfField(byte[] bytes, int from, int to) {
-        int at = from;
+        int at = skipRunsAbove(' ', bytes, from, to);
         for (; at <= to - Long.BYTES; at += Long.BYTES) {
             long spaces = zeros((long) LONGS.get(bytes, at) ^ ' ' * EACH) & HIGH_BITS;
             if (spaces != 0) {
@@ -190,7 +190,7 @@ public final class LineFormat {
 
     /** Returns the position of the first line feed or NUL, or {@code to} if there is none. */
     public static int endOfText(byte[] bytes, int from, int to) {
-        int at = from;
+        int at = skipRunsAbove('\n', bytes, from, to);
         for (; at <= to - Long.BYTES; at += Long.BYTES) {
             long units = (long) LONGS.get(bytes, at);
             long ends = (zeros(units) | zeros(units ^ '\n' * EACH)) & HIGH_BITS;
@@ -202,6 +202,27 @@ public final class LineFormat {
             at++;
         }
         return at;
+    }
+
+    /** Skips 32 bytes at a time, as long as all of them are above an ASCII character. */
+    private static int skipRunsAbove(char bound, byte[] bytes, int from, int to) {
+        long lowest = (bound + 1) * EACH;
+        int at = from;
+        for (; at <= to - 4 * Long.BYTES; at += 4 * Long.BYTES) {
+            long below = below(lowest, (long) LONGS.get(bytes, at))
+                    | below(lowest, (long) LONGS.get(bytes, at + Long.BYTES))
+                    | below(lowest, (long) LONGS.get(bytes, at + 2 * Long.BYTES))
+                    | below(lowest, (long) LONGS.get(bytes, at + 3 * Long.BYTES));
+            if ((below & HIGH_BITS) != 0) {
+                break;
+            }
+        }
+        return at;
+    }
+
+    /** Sets a high bit if any of the eight bytes is below that of {@code lowest}. */
+    private static long below(long lowest, long units) {
+        return (units - lowest) & ~units;
     }
 
     /**

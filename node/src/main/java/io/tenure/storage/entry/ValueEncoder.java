@@ -14,6 +14,9 @@ final class ValueEncoder {
     private final GrowingBytes target;
     private final FieldEncoder fields;
 
+    /** Null until a value needs it. */
+    private Base64Blocks blocks;
+
     private int start;
     private int end;
     private int at;
@@ -52,9 +55,7 @@ final class ValueEncoder {
         while (at < end && done < bytes) {
             int from = at;
             int part = Math.min(Math.min(end - at, bytes - done), at == start ? FIRST_PART_BYTES : PART_BYTES);
-            at = isBase64
-                    ? Base64Field.encodeBlock(source, at, end, target)
-                    : fields.appendPart(source, at, at + part, end);
+            at = isBase64 ? encodeBlock(source) : fields.appendPart(source, at, at + part, end);
             done += at - from;
             if (!isBase64 && (fields.isBinary() ? areEscapesLonger(source) : hasGrownTooMuch())) {
                 isBase64 = true;
@@ -64,6 +65,14 @@ final class ValueEncoder {
             }
         }
         return done;
+    }
+
+    private int encodeBlock(byte[] source) {
+        if (end - at < Base64Field.BLOCK_BYTES) {
+            return Base64Field.encodeRest(source, at, end, target);
+        }
+        blocks = blocks == null ? new Base64Blocks() : blocks;
+        return blocks.encode(source, at, target);
     }
 
     private boolean hasGrownTooMuch() {

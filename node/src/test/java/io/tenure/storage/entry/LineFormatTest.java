@@ -154,7 +154,7 @@ final class LineFormatTest {
 
     @Test
     void findsTheFirstLineFeedOrNul() {
-        byte[] bytes = new byte[20];
+        byte[] bytes = new byte[32 + 8 + 4];
         for (int at = 0; at < bytes.length - 1; at++) {
             for (int pair = 0; pair <= 0xffff; pair++) {
                 Arrays.fill(bytes, (byte) 0xff);

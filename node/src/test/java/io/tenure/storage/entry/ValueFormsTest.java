@@ -125,6 +125,20 @@ final class ValueFormsTest {
         assertRefused("SET k " + base64(new byte[Base64Field.BLOCK_BYTES - 1]) + "AAAA");
     }
 
+    @ParameterizedTest
+    @ValueSource(chars = {'=', '_', '\\', '\0'})
+    void aForeignCharacterInAWholeBlockIsRefusedAtItsGroup(char foreign) {
+        String line = "SET k " + base64(new byte[3 * Base64Field.BLOCK_BYTES]) + " 1\n";
+        int first = "SET k \\b".length();
+        for (int at = 0; at < 2 * Base64Field.BLOCK_CHARS; at += 31) {
+            byte[] bytes = line.getBytes(UTF_8);
+            bytes[first + at] = (byte) foreign;
+            assertThatThrownBy(() -> parser.parse(entry(bytes)))
+                    .hasMessageContaining("column " + (first + at / 4 * 4 + 1))
+                    .hasMessageContaining("Base64");
+        }
+    }
+
     @Test
     void aTransactionMixesBase64AndEscapedValuesButAlwaysEscapesKeys() {
         String line = "TXN SET \\xff\\xff\\xff \\b//// UNTIL 5 SET a b\\sc" + " DEL d".repeat(1000) + " 1\n";
