@@ -5,6 +5,7 @@ import io.tenure.model.ByteStrings;
 import io.tenure.protocol.EtcdSteps;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
+import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,6 +21,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RequestTrace {
     /** The most bytes of keys and values that are formatted for one request. More would delay heartbeats. */
     private static final int BYTES_PER_REQUEST_MAX = 128 << 10;
+
+    /** A long value is cut off here if it is not UTF-8 so far, because it is unreadable, and costly to format. */
+    private static final int BINARY_BYTES_MAX = 64;
 
     private final RequestListener listener;
 
@@ -101,14 +105,27 @@ final class RequestTrace {
     }
 
     private String shown(DirectBuffer value) {
-        if (value.capacity() <= RequestListener.SHORT_BYTES_MAX || listener.takesLong()) {
+        if (value.capacity() <= RequestListener.SHORT_BYTES_MAX) {
             return text(value);
         }
-        int end = RequestListener.SHORT_BYTES_MAX;
+        byte[] start = start(value, BINARY_BYTES_MAX);
+        if (LineFormat.isText(start, 0, start.length)) {
+            if (listener.takesLong()) {
+                return text(value);
+            }
+            start = start(value, RequestListener.SHORT_BYTES_MAX);
+        }
+        return new String(start, StandardCharsets.UTF_8) + "...";
+    }
+
+    private static byte[] start(DirectBuffer value, int bytesMax) {
+        int end = bytesMax;
         while (end > 0 && (value.getByte(end) & 0xc0) == 0x80) {
             end--; // Do not cut a UTF-8 character in half.
         }
-        return value.getStringWithoutLengthUtf8(0, end) + "...";
+        byte[] start = new byte[end];
+        value.getBytes(0, start);
+        return start;
     }
 
     private static String text(DirectBuffer utf8) {

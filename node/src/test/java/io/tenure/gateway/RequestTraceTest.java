@@ -30,6 +30,14 @@ final class RequestTraceTest implements RequestListener {
         assertThat(values).containsExactly("a", longValue, "日".repeat(170) + "...", "b");
     }
 
+    @Test
+    void aLongBinaryValueShowsOnlyItsStart() {
+        ByteString binary = ByteString.fromHex("ff" + "61".repeat(1000));
+        new RequestTrace(this)
+                .transaction(List.of(set("").toBuilder().setValue(binary).build()));
+        assertThat(values).containsExactly("\ufffd" + "a".repeat(63) + "...");
+    }
+
     private static KeyStep set(String value) {
         return KeyStep.newBuilder()
                 .setKind(StepKind.SET)
