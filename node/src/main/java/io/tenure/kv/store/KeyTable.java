@@ -319,7 +319,8 @@ final class KeyTable {
         unusedLoads += loaded;
     }
 
-    private void prefetchSlots(long[] keyHashes, int count) {
+    /** Like {@link #prefetch}, for keys that have no records yet. */
+    void prefetchSlots(long[] keyHashes, int count) {
         int loaded = 0;
         for (int i = 0; i < count; i++) {
             loaded += bucketOf(keyHashes[i]).size();

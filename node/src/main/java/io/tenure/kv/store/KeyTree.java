@@ -1,5 +1,6 @@
 package io.tenure.kv.store;
 
+import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -68,32 +69,63 @@ final class KeyTree {
 
     /** Adds a key that is absent. */
     void add(byte[] key, int from, int to) {
-        Node last = lastLeafFor(key, from, to);
-        Node leaf = last != null ? last : leafWithRoom(key, from, to);
-        int position = last != null ? last.page.count() : -leaf.page.search(key, from, to) - 1;
+        Node last = lastLeaf();
+        if (append(last, key, from, to)) {
+            countAppended(1);
+            return;
+        }
+        Node leaf = leafWithRoom(key, from, to);
+        insert(leaf, -leaf.page.search(key, from, to) - 1, key, from, to);
+    }
+
+    /** Adds the keys of some {@link KeyValue}s, which are absent. If they ascend, they share the descents of a leaf. */
+    void addKeysOf(byte[][] keyValues, int count) {
+        int from = KeyValue.keyStart();
+        int next = 0;
+        while (next < count) {
+            Node last = lastLeaf();
+            int first = next;
+            while (next < count && append(last, keyValues[next], from, KeyValue.valueStart(keyValues[next]))) {
+                next++;
+            }
+            countAppended(next - first);
+            if (next < count) {
+                add(keyValues[next], from, KeyValue.valueStart(keyValues[next]));
+                next++;
+            }
+        }
+    }
+
+    private Node lastLeaf() {
+        Node last = root;
+        while (!last.isLeaf()) {
+            last = last.lastChild();
+        }
+        return last;
+    }
+
+    /** The fast path for ascending keys. Adds the key if it fits at the very end, and returns whether it did. */
+    private boolean append(Node last, byte[] key, int from, int to) {
+        boolean fits = last.page.hasRoom(to - from) && last.page.endsBefore(key, from, to);
+        if (fits) {
+            insert(last, last.page.count(), key, from, to);
+        }
+        return fits;
+    }
+
+    /** Counts appended keys in the last leaf's ancestors. */
+    private void countAppended(int count) {
+        for (Node node = root; !node.isLeaf(); node = node.lastChild()) {
+            node.size += count;
+        }
+    }
+
+    private void insert(Node leaf, int position, byte[] key, int from, int to) {
         heldBytes -= leaf.heldBytes();
         leaf.page.insert(position, key, from, to);
         heldBytes += leaf.heldBytes();
         leaf.size++;
         dataBytes += dataBytesOf(to - from);
-    }
-
-    /**
-     * The fast path for ascending keys. If the key fits at the very end, counts it in the last leaf's ancestors and
-     * returns that leaf. Otherwise returns null.
-     */
-    private Node lastLeafFor(byte[] key, int from, int to) {
-        Node last = root;
-        while (!last.isLeaf()) {
-            last = last.lastChild();
-        }
-        if (!last.page.hasRoom(to - from) || !last.page.endsBefore(key, from, to)) {
-            return null;
-        }
-        for (Node node = root; node != last; node = node.lastChild()) {
-            node.size++;
-        }
-        return last;
     }
 
     /**

@@ -67,11 +67,13 @@ final class KeyWriter implements KeyTable.Overwrite {
         return revision;
     }
 
-    /** Adds a {@link KeyValue} of a snapshot, with the numbers that it has. Its key must be new. */
+    /**
+     * Adds a {@link KeyValue} of a snapshot, with the numbers that it has. Its key must be new, and the caller adds it
+     * to the sorted keys.
+     */
     void load(long keyHash, byte[] keyValue) {
         escapes.sample(given.of(keyValue));
         values.set(keyHash, keyValue);
-        keys.add(keyValue, given.keyStart, given.keyEnd);
         forgetReplaced();
         long deadlineMillis = KeyValue.deadlineMillis(keyValue);
         moveInIndexes(keyHash, keyValue, given.keyStart, given.keyEnd, deadlineMillis, KeyValue.lease(keyValue));

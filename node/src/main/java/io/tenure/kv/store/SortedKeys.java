@@ -95,6 +95,12 @@ public final class SortedKeys {
         }
     }
 
+    void addKeysOf(byte[][] keyValues, int count) {
+        synchronized (lock) {
+            all.addKeysOf(keyValues, count);
+        }
+    }
+
     void remove(byte[] key) {
         synchronized (lock) {
             all.remove(key);

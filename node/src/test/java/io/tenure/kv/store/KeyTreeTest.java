@@ -2,12 +2,14 @@ package io.tenure.kv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.storage.entry.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -59,6 +61,21 @@ final class KeyTreeTest {
             }
         }
         assertThat(tree.heldBytes() / tree.size()).isLessThanOrEqualTo(48);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "7919"})
+    void keysThatAreAddedInGroupsGetTheirRanks(int stride) {
+        int count = 20_000;
+        byte[][] group = new byte[40][];
+        for (int first = 0; first < count; first += group.length) {
+            for (int i = 0; i < group.length; i++) {
+                group[i] = KeyValue.copyOf(key((first + i) * stride % count), 0, 16, 0);
+            }
+            tree.addKeysOf(group, group.length);
+        }
+        assertThat(IntStream.rangeClosed(0, count).filter(i -> tree.rank(key(i)) != i))
+                .isEmpty();
     }
 
     private static byte[] key(int number) {
