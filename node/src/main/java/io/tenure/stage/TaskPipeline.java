@@ -41,6 +41,11 @@ public final class TaskPipeline {
         }
     }
 
+    /** Waits until no step runs, and reports no failure. It is for a caller that has failed itself. */
+    public void awaitIdle() {
+        last.exceptionally(_ -> null).join();
+    }
+
     private void awaitOldest() {
         Step oldest = steps.remove();
         aheadBytes -= oldest.bytes;

@@ -12,8 +12,6 @@ import io.tenure.cli.KvRun;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
-import io.tenure.kv.store.MemoryBounds;
-import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.PastChange;
@@ -22,11 +20,14 @@ import io.tenure.reference.User;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Compares all that a cluster holds with the model. */
 record StateChecks(Cluster cluster, Store model, long present) {
@@ -88,11 +89,15 @@ record StateChecks(Cluster cluster, Store model, long present) {
         KvRun backup = KvRun.of(cluster.sdk(User.ROOT), "backup", file.toString());
         assertThat(backup.exitCode()).as(backup.err()).isZero();
         try (InputStream in = Files.newInputStream(file)) {
-            StateMachine saved = new BackupFile(new CrashDisk(), "backup", in)
-                    .load(MemoryBounds.NONE)
-                    .store();
+            Map<ByteString, byte[]> saved = new HashMap<>();
+            new BackupFile(new CrashDisk(), "backup", in).read(new SnapshotReader.Ignoring() {
+                @Override
+                public void value(byte[] keyValue) {
+                    saved.put(ByteString.copyFrom(KeyValue.keyBytes(keyValue)), keyValue);
+                }
+            });
             for (PastChange change : model.history(KeySpan.getDefaultInstance(), 0, present)) {
-                byte[] found = saved.find(change.getKey().toByteArray());
+                byte[] found = saved.get(change.getKey());
                 KeyVersion.Builder actual = KeyVersion.newBuilder();
                 if (found != null) {
                     actual.setValue(ByteString.copyFrom(found).substring(KeyValue.valueStart(found)))

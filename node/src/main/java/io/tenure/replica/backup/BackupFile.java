@@ -1,6 +1,5 @@
 package io.tenure.replica.backup;
 
-import io.tenure.kv.store.MemoryBounds;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotVisitor;
 import io.tenure.protocol.BackupHeader;
@@ -155,17 +154,10 @@ public final class BackupFile {
         }
     }
 
-    /**
-     * Loads the keys and values.
-     *
-     * @throws StorageException if the file is corrupt, cannot be read or does not fit in memory
-     */
-    public SavedState load(MemoryBounds memory) {
-        StateLoader loader = new StateLoader(memory);
+    /** Like {@link #read}, but throws a {@link StorageException} with advice if the file is corrupt. */
+    SnapshotHeader readForRestore(SnapshotVisitor visitor) {
         try {
-            SnapshotHeader snapshot = read(loader);
-            loader.finishSnapshot();
-            return new SavedState(loader.store, snapshot.last(), snapshot.last().index(), snapshot.timeMillis(), false);
+            return read(visitor);
         } catch (CorruptSnapshotException e) {
             throw new StorageException(
                     "the backup is corrupt or incomplete: " + e.getMessage() + ". Use another backup");

@@ -2,15 +2,16 @@ package io.tenure.replica.backup;
 
 import io.tenure.config.RequiredSecurity;
 import io.tenure.config.Settings;
+import io.tenure.kv.store.MemoryBounds;
 import io.tenure.model.snapshot.ClusterState;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotValues;
-import io.tenure.model.snapshot.StorageFormat;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
 import io.tenure.security.User;
 import io.tenure.security.Users;
 import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.FoundingFile;
 import io.tenure.storage.format.LogDirectory;
@@ -19,10 +20,11 @@ import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
-import io.tenure.storage.snapshot.SnapshotReader;
+import io.tenure.storage.snapshot.SnapshotParts;
 import io.tenure.storage.snapshot.SnapshotWriter;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,14 +32,17 @@ import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Creates the data directory of a new one-member cluster from a {@link SavedState}. Until it is complete, the directory
- * has a marker that keeps a node from starting and lets the restore be repeated.
+ * Creates the data directory of a new one-member cluster from a backup or a {@link SavedState}. Until it is complete,
+ * the directory has a marker that keeps a node from starting and lets the restore be repeated.
  *
  * <p>The new log begins at the time since 2026 in units of 10 microseconds, whatever data it gets. Unless a log has
  * grown by 100,000 entries a second on average, revisions and fencing tokens are thus higher than any that an old
@@ -149,6 +154,39 @@ public final class Restore {
      * @param savedAt when the old data were current
      */
     public Created run(Instant savedAt, Supplier<SavedState> source, RandomGenerator random) {
+        return whileUnfinished(() -> write(source.get(), savedAt, random));
+    }
+
+    /**
+     * Does the same with a backup.
+     *
+     * @param memory the limits within which the data must fit
+     * @param background writes while the caller reads
+     * @param onRead gets the backup's last index, once all of it has been verified
+     */
+    public Created run(
+            BackupFile backup, MemoryBounds memory, Executor background, LongConsumer onRead, RandomGenerator random) {
+        Instant savedAt = backup.header().time();
+        UnaryOperator<SnapshotHeader> newHeader =
+                old -> newHeader(old.cluster(), old.last(), old.timeMillis(), savedAt);
+        return whileUnfinished(() -> {
+            try (BackupCopy copy = new BackupCopy(disk, directory.path(), memory, background, newHeader)) {
+                SnapshotHeader old = backup.readForRestore(copy);
+                onRead.accept(old.last().index());
+                return old.format().isLatest()
+                        ? complete(copy.finish(), copy.visibleKeys(), random)
+                        : write(copy.loaded(old), savedAt, random);
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+        });
+    }
+
+    private interface Creation {
+        Created run() throws IOException;
+    }
+
+    private Created whileUnfinished(Creation creation) {
         try {
             directory.create();
             Closeable lock = disk.lock(directory.path());
@@ -157,7 +195,7 @@ public final class Restore {
                 directory.beginRestore();
                 directory.syncWithParent();
                 directory.syncDataDirParent();
-                Created created = write(source.get(), savedAt, random);
+                Created created = creation.run();
                 directory.finishRestore();
                 return created;
             }
@@ -171,25 +209,49 @@ public final class Restore {
     }
 
     private Created write(SavedState state, Instant savedAt, RandomGenerator random) throws IOException {
-        if (!namesOf(usersOf(state)).isEmpty()) {
+        EntryId last = StateLoader.moveReservedKeys(state);
+        SnapshotHeader header = newHeader(state.store().cluster(), last, state.timeMillis(), savedAt);
+        try (SnapshotWriter writer = new SnapshotWriter(disk, directory.path(), header);
+                SnapshotValues values = state.store().snapshot()) {
+            while (values.next()) {
+                writer.value(values.keyValue());
+            }
+            writer.finish();
+        }
+        return complete(header, state.store().keyCount(), random);
+    }
+
+    /**
+     * Returns the header of the new cluster's snapshot, which has no sessions or members. Keys keep their revisions.
+     * Those that have none get the base index.
+     */
+    private SnapshotHeader newHeader(ClusterState old, EntryId last, long timeMillis, Instant savedAt) {
+        SortedMap<String, String> users = keepsUsers ? old.users() : ClusterState.NONE.users();
+        if (!namesOf(users).isEmpty()) {
             RequiredSecurity.checkForUsers(settings);
         }
         // The base index also distinguishes the clusters that a script restores on several hosts at once.
-        EntryId last = StateLoader.moveReservedKeys(state);
         EntryId base = new EntryId(baseIndex(last.index(), savedAt), last.term());
-        StorageFormat format = state.store().format().rewrittenAt(base.index());
-        writeSnapshot(state, base, format);
-        new SnapshotReader(disk, directory.snapshot()).read(new SnapshotReader.Ignoring());
+        ClusterState cluster = new ClusterState(old.format().rewrittenAt(base.index()), null, users);
+        return new SnapshotHeader(base, 0, 0, 0, timeMillis, base.index(), cluster);
+    }
+
+    /** Installs and verifies the snapshot that has just been written, and creates the other files. */
+    private Created complete(SnapshotHeader header, int keys, RandomGenerator random) throws IOException {
+        directory.rename(directory.path() + '/' + SnapshotWriter.TEMPORARY, directory.snapshot());
+        try (DiskFile file = disk.openForReading(directory.snapshot())) {
+            new SnapshotParts(file, directory.snapshot(), file.size(), 0).verifyTo(Math.max(1, file.size()));
+        }
         directory.createFiles();
-        new TimeFile(disk, directory.path()).write(TimeReading.of(TimeReading.ZERO.term(), state.timeMillis()));
+        new TimeFile(disk, directory.path()).write(TimeReading.of(TimeReading.ZERO.term(), header.timeMillis()));
         DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
         new MetadataFiles(disk, directory.path())
                 .write(Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE))
-                        .withFormat(format)
-                        .withInstall(base)
+                        .withFormat(header.format())
+                        .withInstall(header.last())
                         .withInstalled());
         new FoundingFile(disk, directory.path()).write(random.nextLong(1, Long.MAX_VALUE));
-        return new Created(state.store().keyCount(), base.index(), namesOf(usersOf(state)));
+        return new Created(keys, header.last().index(), namesOf(header.cluster().users()));
     }
 
     /**
@@ -212,26 +274,5 @@ public final class Restore {
         return Users.NONE.updatedTo(lines.values()).all().stream()
                 .map(User::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private SortedMap<String, String> usersOf(SavedState state) {
-        return keepsUsers ? state.store().cluster().users() : ClusterState.NONE.users();
-    }
-
-    /**
-     * Writes the new cluster's snapshot, without sessions or members. Keys keep their revisions. Those that have none
-     * get the base index.
-     */
-    private void writeSnapshot(SavedState state, EntryId base, StorageFormat format) throws IOException {
-        ClusterState cluster = new ClusterState(format, null, usersOf(state));
-        SnapshotHeader header = new SnapshotHeader(base, 0, 0, 0, state.timeMillis(), base.index(), cluster);
-        try (SnapshotWriter writer = new SnapshotWriter(disk, directory.path(), header);
-                SnapshotValues values = state.store().snapshot()) {
-            while (values.next()) {
-                writer.value(values.keyValue());
-            }
-            writer.finish();
-        }
-        directory.rename(directory.path() + '/' + SnapshotWriter.TEMPORARY, directory.snapshot());
     }
 }

@@ -33,9 +33,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongConsumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -169,13 +171,11 @@ final class RestoreCommands {
             BackupHeader header = backup.header();
             restore.requireNewClusterId(header.clusterId());
             restore.requireClockAfter(header.time());
-            Supplier<SavedState> load = () -> {
-                SavedState state = backup.load(memory);
-                out.println("Read the backup of cluster " + header.clusterId() + " from " + header.time()
-                        + ", up to index " + state.last().index() + ".");
-                return state;
-            };
-            return restore.run(header.time(), load, new SecureRandom());
+            LongConsumer onRead = index -> out.println("Read the backup of cluster " + header.clusterId() + " from "
+                    + header.time() + ", up to index " + index + ".");
+            try (ExecutorService background = Executors.newSingleThreadExecutor()) {
+                return restore.run(backup, memory, background, onRead, new SecureRandom());
+            }
         }
     }
 

@@ -153,8 +153,7 @@ final class RestoreTest {
         assertThat(new String(snapshot, StandardCharsets.UTF_8)).contains(" \\b");
 
         byte[] backup = JournalFixture.concat(new BackupHeader("old", NOW).toBytes(), snapshot);
-        CrashDisk disk = restored(
-                new BackupFile(new CrashDisk(), "backup", new ByteArrayInputStream(backup)).load(MemoryBounds.NONE));
+        CrashDisk disk = restored(backup, MemoryBounds.NONE, new CrashDisk());
         SavedState state = new Survivor(disk, DIRECTORY).load(MemoryBounds.NONE);
         assertThat(state.store().hasLatestFormat()).isTrue();
         for (int i = 0; i < values.size(); i++) {
@@ -172,9 +171,29 @@ final class RestoreTest {
         byte[] backup = JournalFixture.concat(new BackupHeader("old", NOW).toBytes(), snapshot);
         byte[] cut = JournalFixture.concat(backup, BackupTrailer.lineAfter(backup.length));
 
-        assertThatThrownBy(() -> new BackupFile(new CrashDisk(), "backup", new ByteArrayInputStream(cut))
-                        .load(MemoryBounds.NONE))
+        assertThatThrownBy(() -> restored(cut, MemoryBounds.NONE, new CrashDisk()))
                 .hasMessageContaining("the checksum that 'etcdctl snapshot save' appends is cut off");
+    }
+
+    @Test
+    void aBackupMustFitInMemoryAndARefusedOneLeavesNoCopy() {
+        StateLoader loader = new StateLoader(MemoryBounds.NONE);
+        for (int index = 1; index <= 100; index++) {
+            loader.apply(
+                    index, SampleValues.escapedSet("k" + index, "v".repeat(1000).getBytes(StandardCharsets.UTF_8)));
+        }
+        byte[] snapshot = restored(new SavedState(loader.store, loader.last(), 100, 0, false))
+                .content(DIRECTORY + "/snapshot.txt");
+        byte[] backup = JournalFixture.concat(new BackupHeader("old", NOW).toBytes(), snapshot);
+        CrashDisk disk = new CrashDisk();
+
+        assertThatThrownBy(() -> restored(backup, new MemoryBounds(50_000, 100_000, 0), disk))
+                .hasMessage(StateLoader.HEAP_TOO_SMALL);
+        assertThat(disk.contents().keySet()).noneMatch(path -> path.contains("snapshot"));
+
+        restored(backup, new MemoryBounds(50_000, 150_000, 0), disk);
+        assertThat(new Survivor(disk, DIRECTORY).load(MemoryBounds.NONE).store().keyCount())
+                .isEqualTo(100);
     }
 
     /** A node corrects the suffix when it starts, but an older version may read it first. */
@@ -198,6 +217,13 @@ final class RestoreTest {
         CrashDisk disk = new CrashDisk();
         new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true)
                 .run(NOW, () -> state, JournalFixture.random());
+        return disk;
+    }
+
+    private static CrashDisk restored(byte[] backup, MemoryBounds memory, CrashDisk disk) {
+        BackupFile file = new BackupFile(new CrashDisk(), "backup", new ByteArrayInputStream(backup));
+        new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), true)
+                .run(file, memory, Runnable::run, _ -> {}, JournalFixture.random());
         return disk;
     }
 

@@ -45,6 +45,12 @@ final class CompareIT {
     }
 
     @Test
+    void recoveryEndsWithARestoredNodeThatHasAllKeys() throws Exception {
+        assertThat(run(0, "--recovery", "--systems=tenure", "--rows=60MB"))
+                .containsPattern("the first start after it, wall time in s \\| [0-9]");
+    }
+
+    @Test
     void aSettingAppliesToOneBuildAndItsErrorsGiveExitCode1() throws Exception {
         assertThat(run(1, "--systems=tenure,..", "--rows=set1,set-json", "--setting=limits: {valueBytesMax: 4 KiB}"))
                 .containsPattern("\\| SET of 100 B; 1 \\| [1-9][^|]* \\| [1-9]")
