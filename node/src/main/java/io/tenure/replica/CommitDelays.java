@@ -4,8 +4,8 @@ import io.tenure.stage.Stage;
 
 /**
  * Tells background work when to give way to writes. It times one write after another, until it is committed on a
- * leader, or synced on a follower. A write is late once it has taken twice the usual time. Work then gives way at once,
- * and afterwards for many times as long as the write was late, so that full speed delays few writes.
+ * leader, or synced on a follower. A write is late once it has taken half as long again as usual. Work then gives way
+ * at once, and afterwards for many times as long as the write was late, so that full speed delays few writes.
  *
  * <p>The usual time is one within which about nine in ten writes end. It does not rise while work runs at full speed,
  * or the harm would soon count as usual.
@@ -41,7 +41,7 @@ final class CommitDelays {
         if (timedIndex == 0 && lastIndex > doneIndex) {
             timedIndex = lastIndex;
             sinceNanos = now;
-            lateAtNanos = usualNanos == 0 ? Stage.NEVER : now + 2 * usualNanos;
+            lateAtNanos = usualNanos == 0 ? Stage.NEVER : now + usualNanos + usualNanos / 2;
         }
     }
 
