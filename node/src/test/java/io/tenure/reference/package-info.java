@@ -9,6 +9,7 @@
  *   <li>{@code User} and {@code Access} say who may send which request.
  * </ol>
  *
- * An evaluation changes nothing. It returns the reply, and the {@code Effect} that the request must have.
+ * An evaluation changes nothing. It returns the reply, and the {@code Effect} that the request must have. The package
+ * {@code ports} translates Redis commands and HTTP requests into transactions, and {@code random} draws arguments.
  */
 package io.tenure.reference;

@@ -72,7 +72,8 @@ public final class Commits {
                     .isTrue();
             revision = nextRevision();
             ByteString last = null;
-            while (nextRevision() == revision) {
+            for (int count = 1; nextRevision() == revision; count++) {
+                assertThat(count).as("the changes of one revision").isLessThanOrEqualTo(Cluster.SIZES.changedKeysMax());
                 KeyChange change = unexplained.remove();
                 last = ByteString.copyFrom(change.keyBytes());
                 apply(change, due.remove(last), first, isExpiry);

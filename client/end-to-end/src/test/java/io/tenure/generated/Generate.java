@@ -29,6 +29,8 @@ public final class Generate {
     /** The most seeds that {@code --complete} adds. */
     private static final int AIMED_SEEDS_MAX = 20;
 
+    private static final int PROGRESS_SEEDS = 50;
+
     /** In a shorter run, Java's optimizing compiler costs more than it saves. */
     private static final long SHORT_RUN_CALLS_MAX = 100_000;
 
@@ -75,6 +77,7 @@ public final class Generate {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-D" + Limits.SHRUNK_PROPERTY + "=true",
+                "-Dtest.log=" + System.getProperty("test.log", "ERROR"),
                 "-ea",
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
@@ -114,6 +117,9 @@ public final class Generate {
                             && (failed.get() == 0 || options.get("--keep-going").equals("1"));
                     own = next.getAndIncrement()) {
                 failed.addAndGet(passes(own, calls, options, succeeded) ? 0 : 1);
+                if ((own - seed + 1) % PROGRESS_SEEDS == 0) {
+                    System.out.println("About " + (own - seed + 1) + " seeds have run.");
+                }
             }
             return null;
         };
@@ -135,7 +141,9 @@ public final class Generate {
     private static boolean completes(long firstSeed, Map<String, String> options, Set<String> succeeded)
             throws IOException, ReflectiveOperationException {
         List<String> missing = ProductCalls.missingFrom(succeeded);
-        for (long seed = firstSeed; seed < firstSeed + AIMED_SEEDS_MAX && !missing.isEmpty(); seed++) {
+        long seed = firstSeed - 1;
+        for (int left = AIMED_SEEDS_MAX; left > 0 && !missing.isEmpty(); left--) {
+            seed = missing.contains("sdk transfer") ? Setup.nextOfThreeNodes(seed + 1) : seed + 1;
             String only = Calls.aimingAt(missing);
             System.out.println("Adding --seed " + seed + " --only '" + only + "'.");
             if (!passes(seed, Calls.matching(only), options, succeeded)) {
@@ -164,10 +172,11 @@ public final class Generate {
             synchronized (Generate.class) {
                 System.out.println("These commands of seed " + seed + " fail on "
                         + shrunk.sequence().setup().nodes() + " node(s) with " + Cluster.SIZES
-                        + " and these settings:");
+                        + ", the Java option -D" + Limits.SHRUNK_PROPERTY + "=true and these settings:");
                 System.out.println(shrunk.sequence().setup().settings().replaceAll("(?m)^", "    "));
                 shrunk.commands().forEach(System.out::println);
                 shrunk.cause().printStackTrace(System.out);
+                System.out.println("To run the whole seed again, pass the same options with --seed " + seed + ".");
             }
         }
         return failure.isEmpty();

@@ -10,6 +10,7 @@ import io.tenure.client.recipes.CachedView;
 import io.tenure.client.recipes.Counter;
 import io.tenure.client.recipes.Election;
 import io.tenure.client.recipes.FencedLock;
+import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.client.recipes.Registry;
 import java.io.IOException;
@@ -37,6 +38,7 @@ final class ProductCalls {
             Counter.class,
             Election.class,
             FencedLock.class,
+            HeldKey.class,
             KeepAlive.class,
             Registry.class);
 
@@ -60,7 +62,7 @@ final class ProductCalls {
     }
 
     static SortedSet<String> names() throws ReflectiveOperationException {
-        SortedSet<String> names = new TreeSet<>();
+        SortedSet<String> names = new TreeSet<>(List.of("tenure restart", "tenure restore"));
         Field redis = Commands.class.getDeclaredField("byName");
         redis.setAccessible(true);
         ((Map<?, ?>) redis.get(new Commands()))

@@ -63,6 +63,7 @@ public final class Run {
     private long historyStart;
     private long ringStart;
     private boolean haveNodesRestarted;
+    private boolean hasOldTtls;
 
     Run(Cluster cluster, List<ByteString> keys, List<String> commands, Set<String> succeeded) throws IOException {
         this.cluster = cluster;
@@ -87,6 +88,7 @@ public final class Run {
         draw = new Arguments(random, model, present, Cluster.SIZES, user, keys);
         draw = draw.oneIn(3) ? draw.repetitive() : draw;
         stepNanos = System.nanoTime();
+        hasOldTtls = false;
         nowMillis = cluster.sdk(User.ROOT)
                 .execute(Transaction.of(Step.get("c")))
                 .steps()
@@ -104,7 +106,8 @@ public final class Run {
         if (commits.newest() > present || haveNodesRestarted) {
             StateChecks checks = new StateChecks(cluster, model, commits.newest());
             checks.checkMembers();
-            checks.checkExpiryTimes(present, haveNodesRestarted);
+            checks.checkExpiryTimes(
+                    present, hasOldTtls ? TOLERANCE_MILLIS : slackMillis(keys), haveNodesRestarted);
         }
         haveNodesRestarted = false;
         present = commits.newest();
@@ -115,7 +118,7 @@ public final class Run {
 
     void finish() throws IOException {
         StateChecks checks = new StateChecks(cluster, model, present);
-        checks.checkExpiryTimes(present, true);
+        checks.checkExpiryTimes(present, 0, true);
         checks.checkHistory(historyStart);
         checks.checkBackup();
     }
@@ -197,6 +200,11 @@ public final class Run {
         boolean isExact =
                 named.stream().allMatch(key -> model.version(key, present).getDeadlineMillis() >= 0);
         return isExact ? 50 + 2 * (System.nanoTime() - stepNanos) / 1_000_000 : TOLERANCE_MILLIS;
+    }
+
+    /** Call this if the step gives keys the TTL that they had left at some time, which the model knows only roughly. */
+    public void allowOldTtls() {
+        hasOldTtls = true;
     }
 
     /** Notes the command with which a person can repeat the request. Call it before sending. */

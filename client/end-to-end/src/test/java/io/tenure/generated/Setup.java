@@ -27,7 +27,7 @@ record Setup(int nodes, boolean requiresTls, String settings, List<ByteString> k
                                     "-k",
                                     "a/%41+&=#",
                                     "a/b/[*?]\\",
-                                    "a/B",
+                                    "a/D",
                                     "b/\t\r",
                                     "a/b/\uff21",
                                     "a/b/\ud83d\ude00")
@@ -40,7 +40,7 @@ record Setup(int nodes, boolean requiresTls, String settings, List<ByteString> k
         Stream<ByteString> odd =
                 random.ints(random.nextInt(5), 0, ODD_KEYS.size()).distinct().mapToObj(ODD_KEYS::get);
         return new Setup(
-                (seed + 1) % SEEDS_PER_LARGE_CLUSTER == 0 ? 3 : 1,
+                nextOfThreeNodes(seed) == seed ? 3 : 1,
                 (seed + 1) % SEEDS_PER_TLS_CLUSTER == 0,
                 "limits: {connectionsMax: 100, valueBytesMax: %d, %s%s"
                         .formatted(
@@ -48,6 +48,11 @@ record Setup(int nodes, boolean requiresTls, String settings, List<ByteString> k
                                 random.nextInt(3) == 0 ? SHORT_LOG : "}",
                                 random.nextInt(6) == 0 ? "\nthreading: dedicated" : ""),
                 Stream.concat(Arguments.KEYS.stream(), odd).toList());
+    }
+
+    /** Returns the first seed from this one on that has three nodes. */
+    static long nextOfThreeNodes(long seed) {
+        return seed + Math.floorMod(-(seed + 1), SEEDS_PER_LARGE_CLUSTER);
     }
 
     Setup onOneNode() {

@@ -52,7 +52,7 @@ record StateChecks(Cluster cluster, Store model, long present) {
     }
 
     /** The model learns the exact expiry times here, after which they may no longer differ. */
-    void checkExpiryTimes(long changedAfter, boolean ofAllKeys) {
+    void checkExpiryTimes(long changedAfter, long slackMillis, boolean ofAllKeys) {
         List<KeyRange> ranges = ofAllKeys
                 ? List.of(KeyRange.all())
                 : model.history(KeySpan.getDefaultInstance(), changedAfter, present).stream()
@@ -65,7 +65,9 @@ record StateChecks(Cluster cluster, Store model, long present) {
             ByteString key = ByteString.copyFrom(entry.keyBytes());
             long expected = model.version(key, present).getDeadlineMillis();
             long actual = entry.hasTimeToLive() ? entry.expiryMillis() : 0;
-            if (expected > 0 && model.touchedAt(key, present) > changedAfter && Run.isAbout(actual, expected)) {
+            if (expected > 0
+                    && model.touchedAt(key, present) > changedAfter
+                    && Math.abs(actual - expected) <= slackMillis) {
                 model.correctDeadline(key, actual);
             } else if (expected >= 0) {
                 assertThat(actual).as("the expiry time of %s", key).isEqualTo(expected);

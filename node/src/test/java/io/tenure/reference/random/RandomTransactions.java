@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Draws Tenure's own transactions, with every kind of step and condition. Only etcd's requests lead to a PUT.
+ * Draws Tenure's own transactions, with every kind of step and condition. PUT, the branches of an IF and most
+ * comparisons come only from etcd's requests.
  *
  * @param hasExactTime whether the judge knows the cluster time, so that keys may expire within milliseconds
  */

@@ -7,7 +7,6 @@ import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.Compare;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveResponse;
-import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.TxnRequest;
 import io.tenure.generated.Cluster;
@@ -48,14 +47,12 @@ public final class EtcdJudge {
         assertThat(isAllowed || actual.isError())
                 .as("the user has the rights for %s", actual)
                 .isTrue();
-        if (actual.error().endsWith("request timed out")
-                && Differences.all(request, RangeRequest.class)
-                        .anyMatch(range -> range.getRevision() > 0 && range.getRevision() < before)) {
-            // The Txn's own changes have pushed a revision that it reads out of the ring.
-            assertThat(exact.effect().keys())
-                    .as("the changes behind %s", actual)
-                    .isNotEmpty();
+        if (actual.error().endsWith("request timed out")) {
             run.expect(exact.effect());
+            assertThat(Differences.all(request, RangeRequest.class))
+                    .as("a Txn times out only if its own changes push a revision that it reads out of the ring")
+                    .anyMatch(range ->
+                            run.lastRevision() > 0 && range.getRevision() > 0 && range.getRevision() < run.ringStart());
             return;
         }
         long newest = run.newest();
@@ -65,7 +62,7 @@ public final class EtcdJudge {
                 .orElseThrow(
                         () -> new AssertionError("The reply is " + actual + "\nbut the model has " + exact.reply()));
         Effect effect = matching.effect();
-        assertThat(isOneDeletion(request) || Cluster.SIZES.fit(effect.keys(), before))
+        assertThat(!(request instanceof TxnRequest) || Cluster.SIZES.fit(effect.keys(), before))
                 .as("the change fits one revision")
                 .isTrue();
         run.expect(effect);
@@ -92,11 +89,6 @@ public final class EtcdJudge {
                                 request instanceof CompactionRequest ? compacted : Math.max(compacted, run.ringStart()))
                         .map(oldest -> new EtcdEvaluation(
                                 run.model(), request, revision, new EtcdEvaluation.Bounds(oldest, revision))));
-    }
-
-    private static boolean isOneDeletion(Message request) {
-        return !(request instanceof TxnRequest txn)
-                || Differences.all(txn, PutRequest.class).findAny().isEmpty();
     }
 
     /**

@@ -258,10 +258,12 @@ public final class KvCommand {
 
     boolean isServed(Grounds grounds, int exitCode) {
         assertThat(result.err()).doesNotContain(When.FORMS);
-        boolean isRefused = exitCode == 1 || exitCode == 5;
+        // A busy machine makes kv retry. It then cannot know that the first attempt was denied too.
+        boolean isDenied = exitCode == 5 || (exitCode == 3 && result.err().contains("its retry was denied"));
+        boolean isRefused = exitCode == 1 || isDenied;
         assertThat(
                         isRefused
-                                ? exitCode == 5 ? grounds.isDenied() : grounds.isInvalid() || grounds.mayBeGone()
+                                ? isDenied ? grounds.isDenied() : grounds.isInvalid() || grounds.mayBeGone()
                                 : !grounds.refuse())
                 .as("%s fit %s", grounds, result)
                 .isTrue();

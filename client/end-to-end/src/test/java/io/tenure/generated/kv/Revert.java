@@ -117,6 +117,7 @@ public record Revert(Run run, KeySpan span, long to, long until, Set<String> fla
     }
 
     private void check(KvCommand command) {
+        run.allowOldTtls();
         command.drawText();
         boolean listsEach = command.drawFlag("--each", 3);
         flags.forEach(flag -> command.flag(flag, true));

@@ -98,6 +98,7 @@ public final class OperatorCalls {
         nodes.leader();
         nodes.awaitEtcdPort(node);
         run.forgetRing();
+        run.succeeded("tenure restart");
     }
 
     private static void transfer(Run run) {
@@ -105,7 +106,8 @@ public final class OperatorCalls {
             int next = run.cluster().nodes().follower();
             run.say("kv transfer " + next);
             run.cluster().sdk(User.ROOT).transfer(next);
-            run.cluster().nodes().leader();
+            assertThat(run.cluster().nodes().leader()).isEqualTo(next);
+            run.succeeded("sdk transfer");
         }
     }
 

@@ -372,11 +372,13 @@ public final class SdkReads {
                     run.model().version(key, later));
         }
         Form.say(run, "sdk at(" + revision + ").readBytes", key);
-        grounds.judge(
-                run,
-                "sdk at",
-                () -> run.sdk().at(revision).readBytes(key.toByteArray()),
-                found -> SdkTransactions.compare(found, run.model().version(key, revision)));
+        grounds.judge(run, "sdk at", () -> run.sdk().at(revision).readBytes(key.toByteArray()), found -> {
+            SdkTransactions.compare(found, run.model().version(key, revision));
+            if (key.isValidUtf8()
+                    && run.model().version(key, revision).getValue().isValidUtf8()) {
+                assertThat(run.sdk().at(revision).get(key.toStringUtf8())).isEqualTo(found.value());
+            }
+        });
     }
 
     /** The state at the time that the history gives for a change has that change. */

@@ -3,8 +3,10 @@ package io.tenure.generated.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.Conflict;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
+import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.StepResult;
 import io.tenure.client.Transaction;
 import io.tenure.client.Versioned;
@@ -27,7 +29,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** Generated transactions through {@code execute}, also with the steps that only the ports of a node build. */
@@ -38,6 +42,31 @@ public final class SdkTransactions {
             new Call("sdk execute fill", 15, SdkTransactions::fill),
             new Call("sdk executeAsync together", 8, SdkTransactions::together),
             new Call("sdk execute expiry", 1, SdkTransactions::expire));
+
+    private record Sent(String name, TransactionRequest meaning, CompletableFuture<WriteResult> result) {
+        /** Waits for the result, which is empty after a refusal. */
+        Optional<WriteResult> outcome() {
+            try {
+                return Optional.of(result.join());
+            } catch (CompletionException e) {
+                assertThat(e.getCause() instanceof OutcomeUnknownException retry ? retry.getCause() : e.getCause())
+                        .isInstanceOf(InvalidRequestException.class);
+                return Optional.empty();
+            }
+        }
+
+        /** Whether this write is refused, or changes nothing for the same reason, in the model's state. */
+        boolean fits(Run run) {
+            Run.Verdict verdict = run.evaluate(meaning);
+            TransactionReply expected = verdict.reply();
+            return outcome()
+                    .map(actual -> !verdict.isRefused()
+                            && !expected.getChanged()
+                            && actual.conflict().map(Conflict::position).orElse(-1)
+                                    == (expected.getHeld() ? -1 : expected.getFailedAt()))
+                    .orElse(verdict.isRefused());
+        }
+    }
 
     private SdkTransactions() {}
 
@@ -139,7 +168,6 @@ public final class SdkTransactions {
 
     /** The leader evaluates writes that are in flight together against entries that it has not applied yet. */
     private static void together(Run run) {
-        record Sent(String name, TransactionRequest meaning, CompletableFuture<WriteResult> result) {}
         Typed typed = new Typed(run.draw().repetitive());
         List<Supplier<Sent>> writes = new ArrayList<>();
         for (int i = 1; i <= 4; i++) {
@@ -163,14 +191,19 @@ public final class SdkTransactions {
                     meaning.build(),
                     isPlain ? run.sdk().setAsync(key, value) : run.sdk().executeAsync(transaction)));
         }
-        // Only a write that changes something says exactly which state it has seen.
-        writes.stream().map(Supplier::get).toList().stream()
-                .filter(sent -> sent.result
-                        .handle((done, failure) ->
-                                done == null ? !(failure instanceof InvalidRequestException) : done.changed())
-                        .join())
+        List<Sent> unchanged =
+                new ArrayList<>(writes.stream().map(Supplier::get).toList());
+        List<Sent> changed = unchanged.stream()
+                .filter(sent -> sent.outcome().map(WriteResult::changed).orElse(false))
                 .sorted(Comparator.comparingLong(sent -> sent.result.join().index()))
-                .forEachOrdered(sent -> check(run, sent.name, sent.meaning, sent.result::join));
+                .toList();
+        // The others do not say which state they have seen.
+        unchanged.removeIf(sent -> changed.contains(sent) || sent.fits(run));
+        for (Sent done : changed) {
+            check(run, done.name, done.meaning, done.result::join);
+            unchanged.removeIf(sent -> sent.fits(run));
+        }
+        assertThat(unchanged).as("the results that no state explains").isEmpty();
     }
 
     private static void expire(Run run) throws ReflectiveOperationException {

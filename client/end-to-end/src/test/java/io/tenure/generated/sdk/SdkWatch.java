@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /** One watch of the SDK. It is read only while changes are due, because an empty result takes a second. */
@@ -35,6 +37,9 @@ public final class SdkWatch implements Run.Watcher {
     private final KeySpan span;
     private final TenureClient client;
     private final KeyRange range;
+    /** How often a watch draws depends on the timing, which must not change the arguments of calls. */
+    private final RandomGenerator random;
+
     private Watch watch;
     private long seen;
 
@@ -42,6 +47,7 @@ public final class SdkWatch implements Run.Watcher {
         this.run = run;
         this.span = span;
         client = run.sdk();
+        random = new SplittableRandom(run.draw().random().nextLong());
         range = new Typed(run.draw()).of(span);
         seen = run.present();
     }
@@ -120,7 +126,7 @@ public final class SdkWatch implements Run.Watcher {
     }
 
     private Changes next() {
-        return new Form(run, "", run.draw().oneIn(2)).call(_ -> watch.next(), _ -> watch.nextAsync());
+        return new Form(run, "", random.nextBoolean()).call(_ -> watch.next(), _ -> watch.nextAsync());
     }
 
     private void requireListing(Changes first, boolean startsOver) {
@@ -154,9 +160,9 @@ public final class SdkWatch implements Run.Watcher {
         assertThat(batch.isResync()).isFalse();
         compare(found, due);
         seen = revision;
-        if (run.draw().oneIn(4)) {
+        if (random.nextInt(4) == 0) {
             // A position within a transaction repeats all of it.
-            int entry = run.draw().random().nextInt(batch.entries().size());
+            int entry = random.nextInt(batch.entries().size());
             seen = entry + 1 == batch.entries().size()
                     ? seen
                     : batch.entries().get(entry + 1).revision() - 1;

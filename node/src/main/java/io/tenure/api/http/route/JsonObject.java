@@ -30,8 +30,8 @@ import tools.jackson.core.util.JsonRecyclerPools;
  */
 public final class JsonObject {
     /**
-     * The most JSON tokens in a body, enough for the largest transaction. It keeps a body of tiny values from growing
-     * into a huge tree.
+     * The most JSON tokens in a body, enough for a transaction of 1,000 conditions and 1,000 steps. It keeps a body of
+     * tiny values from growing into a huge tree.
      */
     private static final int TOKENS_MAX = 25_000;
 

@@ -30,10 +30,10 @@ public final class Commands {
     static final int WORDS_MAX = 1 + 2 * Limits.ATOMIC_KEYS_MAX;
 
     /**
-     * The word limit of commands without keys, such as COMMAND INFO. It is lower because their replies are built
-     * without a pause.
+     * The limit on the name and the arguments of commands without keys, such as COMMAND INFO. It is lower because their
+     * replies are built without a pause.
      */
-    private static final int KEYLESS_WORDS_MAX = 2001;
+    private static final int KEYLESS_WORDS_MAX = 1 + 2000;
 
     private static final Set<String> DELETIONS = Set.of("del", "unlink");
 
