@@ -15,6 +15,8 @@ import io.tenure.generated.sdk.SdkWatch;
 import io.tenure.generated.sdk.SdkWrites;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,16 +40,21 @@ final class Calls {
             .flatMap(List::stream)
             .toList();
 
-    private static final String FILLING = "^sdk (set|setAll)$|^etcd (KV/Put|Lease/LeaseGrant)$";
+    private static final Set<String> FILLING = Set.of("sdk set", "sdk setAll", "etcd KV/Put", "etcd Lease/LeaseGrant");
 
     private Calls() {}
 
+    /** Returns the calls whose names contain a match, if there are any, and a few that create keys and leases. */
     static List<Call> matching(String regex) {
-        Pattern pattern = Pattern.compile(regex);
-        return ALL.stream().filter(call -> pattern.matcher(call.name()).find()).toList();
+        Predicate<String> isChosen = Pattern.compile(regex).asPredicate();
+        return ALL.stream().map(Call::name).noneMatch(isChosen)
+                ? List.of()
+                : ALL.stream()
+                        .filter(call -> isChosen.test(call.name()) || FILLING.contains(call.name()))
+                        .toList();
     }
 
-    /** Returns the pattern for the calls whose names are most like these, and a few that create keys and leases. */
+    /** Returns the pattern for the calls whose names are most like these. */
     static String aimingAt(List<String> names) {
         return names.stream()
                 .flatMap(name -> {
@@ -58,7 +65,7 @@ final class Calls {
                     return ALL.stream().map(Call::name).filter(other -> likeness(name, other) == longest);
                 })
                 .distinct()
-                .collect(Collectors.joining("|", "^(", ")$|" + FILLING));
+                .collect(Collectors.joining("|", "^(", ")$"));
     }
 
     /** The length of the common prefix. */

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.PatternSyntaxException;
 
 /** The command behind {@code generate.sh}, which describes the options. */
 public final class Generate {
@@ -56,12 +57,10 @@ public final class Generate {
                 System.exit(2);
             }
         }
-        for (String count : List.of("--seeds", "--steps", "--threads")) {
-            if (!options.get(count).matches("[1-9]\\d{0,8}")) {
-                System.err.println(count + " must be a number of at least 1.");
-                System.exit(2);
-            }
-        }
+        options.forEach((name, value) -> problemOf(name, value).ifPresent(problem -> {
+            System.err.println(name + " " + problem + ".");
+            System.exit(2);
+        }));
         if (Boolean.getBoolean(Limits.SHRUNK_PROPERTY)) {
             System.exit(run(options));
         }
@@ -70,6 +69,23 @@ public final class Generate {
         Process child = inShrunkJvm(isLong, words).inheritIO().start();
         Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
         System.exit(child.waitFor());
+    }
+
+    private static Optional<String> problemOf(String option, String value) {
+        if (option.equals("--only")) {
+            try {
+                return Calls.matching(value).isEmpty()
+                        ? Optional.of("matches none of "
+                                + Calls.ALL.stream().map(Call::name).distinct().toList())
+                        : Optional.empty();
+            } catch (PatternSyntaxException e) {
+                return Optional.of("is no regular expression: " + e.getDescription());
+            }
+        }
+        int least = List.of("--seeds", "--steps", "--threads").contains(option) ? 1 : 0;
+        boolean isValid =
+                value.matches("\\d{1,9}") ? Integer.parseInt(value) >= least : value.equals(DEFAULTS.get(option));
+        return isValid ? Optional.empty() : Optional.of("must be a number of at least " + least);
     }
 
     /** The limits are constants, so only a new JVM can have other ones. */
@@ -101,11 +117,6 @@ public final class Generate {
 
     private static int run(Map<String, String> options) throws Exception {
         List<Call> calls = Calls.matching(options.get("--only"));
-        if (calls.isEmpty()) {
-            System.err.println("--only matches none of "
-                    + Calls.ALL.stream().map(Call::name).toList() + ".");
-            return 2;
-        }
         long seed = Long.parseLong(options.get(options.get("--seed").isEmpty() ? "--from" : "--seed"));
         long seeds = Long.parseLong(options.get("--seeds"));
         Set<String> succeeded = ConcurrentHashMap.newKeySet();

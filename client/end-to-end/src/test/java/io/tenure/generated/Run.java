@@ -106,8 +106,7 @@ public final class Run {
         if (commits.newest() > present || haveNodesRestarted) {
             StateChecks checks = new StateChecks(cluster, model, commits.newest());
             checks.checkMembers();
-            checks.checkExpiryTimes(
-                    present, hasOldTtls ? TOLERANCE_MILLIS : slackMillis(keys), haveNodesRestarted);
+            checks.checkExpiryTimes(present, hasOldTtls ? TOLERANCE_MILLIS : slackMillis(keys), haveNodesRestarted);
         }
         haveNodesRestarted = false;
         present = commits.newest();
@@ -289,6 +288,8 @@ public final class Run {
         String creator = cluster.usesTls(user()) ? user().name() : "";
         effect.leaseSeconds()
                 .forEach((id, seconds) -> model.grants().put(id, new Store.Grant(creator, nowMillis + 1000 * seconds)));
+        // A later write of this step has a later time, so it changes a TTL even if it repeats it.
+        nowMillis += lastRevision == 0 ? 0 : 2;
     }
 
     /** Waits until a key whose tiny TTL was expected has expired. */

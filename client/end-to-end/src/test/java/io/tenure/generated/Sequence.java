@@ -1,5 +1,6 @@
 package io.tenure.generated;
 
+import io.tenure.reference.random.Arguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -49,6 +51,8 @@ record Sequence(Setup setup, List<Drawn> steps) {
         List<String> commands = new ArrayList<>();
         int begun = 0;
         try (Cluster cluster = new Cluster(directory, setup)) {
+            commands.add("# The Redis databases are " + new TreeMap<>(cluster.databases()) + ", and the users "
+                    + Arguments.USERS + ".");
             Run run = new Run(cluster, setup.keys(), commands, succeeded);
             for (Drawn step : steps) {
                 begun++;

@@ -44,11 +44,11 @@ public final class KvTransfers {
 
     /** Patterns for {@code --exclude}, each with the regular expression of the names that it covers. */
     private static final List<List<String>> EXCLUDES = List.of(
-            List.of("b/", "b(/.*)?"),
-            List.of("2", "(b/)?2"),
-            List.of("b/?", "b/."),
-            List.of("**/c", "c"),
-            List.of("x*", "x.*"));
+            List.of("b/", "(.*/)?b"),
+            List.of("2", "(.*/)?2"),
+            List.of("b/?", "b/[^/]"),
+            List.of("**/c", "(.*/)?c"),
+            List.of("x*", "(.*/)?x.*"));
 
     private enum Format {
         LINES,
@@ -356,8 +356,8 @@ public final class KvTransfers {
         List<List<String>> patterns =
                 EXCLUDES.stream().filter(_ -> draw.oneIn(3)).toList();
         patterns.forEach(pattern -> command.option("--exclude", pattern.getFirst()));
-        return key ->
-                patterns.stream().anyMatch(pattern -> key.toStringUtf8().matches("(?s)" + prefix + pattern.getLast()));
+        return key -> patterns.stream()
+                .anyMatch(pattern -> key.toStringUtf8().matches("(?s)" + prefix + pattern.getLast() + "(/.*)?"));
     }
 
     private static void importFiles(Run run) throws IOException {

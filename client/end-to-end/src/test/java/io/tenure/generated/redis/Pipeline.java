@@ -36,8 +36,9 @@ record Pipeline(Redis redis, List<RedisMeaning> commands, List<String> replies, 
         Pipeline sent = new Pipeline(redis, commands, replies, List.copyOf(commits.values()));
         Set<String> tried = new TreeSet<>();
         List<Effect> effects = sent.explain(0, 0, Map.of(), tried)
-                .orElseThrow(() -> new AssertionError(
-                        "The replies are " + replies + " and the commits " + commits + ", but the model has " + tried));
+                .orElseThrow(() -> new AssertionError("The replies are " + replies + " and the commits " + commits
+                        + ". For these ranges of the commands as one transaction, the model has the replies and changes "
+                        + tried));
         effects.forEach(run::expect);
         IntStream.range(0, replies.size()).forEach(at -> redis.record(pipeline.get(at), replies.get(at)));
     }
