@@ -180,7 +180,8 @@ public final class KvWrites {
     private static TransactionReply send(Run run, KvCommand command, TransactionRequest txn) {
         boolean mayAsk = run.draw().oneIn(4) && !run.evaluate(txn).isRefused();
         long session = mayAsk ? SdkWrites.openSession(run) : 0;
-        if (session != 0) {
+        // A refused retry ends as unknown, and the write that has opened the session may cause that.
+        if (session != 0 && !run.evaluate(txn).isRefused()) {
             command.option("--ask", session + "." + run.newest() + ".2");
         }
         command.drawText();

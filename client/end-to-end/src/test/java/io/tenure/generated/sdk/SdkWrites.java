@@ -147,6 +147,7 @@ public final class SdkWrites {
         List<KeySpan> spans = Stream.generate(() -> form.draw().oneIn(2)
                         ? Scans.prefix(text(form.draw().prefix()))
                         : form.draw().span())
+                .filter(span -> !Grounds.ofSpan(form.run(), span).isInvalid())
                 .limit(form.draw().oneIn(2) ? 1 : 2)
                 .toList();
         long revision = Scans.all(
