@@ -117,10 +117,12 @@ public final class TransactionEvaluation {
         request.getStepsList().forEach(step -> conditions.addAll(step.getConditionsList()));
         return Math.max(conditions.size(), request.getStepsCount()) <= sizes.stepsMax()
                 && conditions.stream()
-                        .allMatch(each -> each.getKey().size() <= sizes.keyBytesMax() + (each.hasComparison() ? 1L : 0))
+                        .allMatch(each -> each.getKey().size() <= sizes.keyBytesMax() + (each.hasComparison() ? 1L : 0)
+                                && each.getComparison().getEnd().size() <= sizes.keyBytesMax() + 1L)
                 && request.getStepsList().stream()
                         .allMatch(step -> step.getKey().size()
                                         <= sizes.keyBytesMax() + (step.getKind() == StepKind.DELETE_RANGE ? 1L : 0)
+                                && step.getEnd().size() <= sizes.keyBytesMax() + 1L
                                 && step.getSource().size() <= sizes.keyBytesMax()
                                 && step.getValue().size() <= sizes.valueBytesMax()
                                 && !(hasSource(step) && step.getSource().equals(step.getKey()))

@@ -189,7 +189,11 @@ final class Scripts {
             }
             done.add(call);
             all = evaluate(done, revision);
-            mayBeTooLarge |= all.after().size() > READ_KEYS_MAX || !SIZES.fit(all.after(), 0);
+            long named = done.stream()
+                    .flatMap(each -> each.read().stream())
+                    .distinct()
+                    .count();
+            mayBeTooLarge |= Math.max(named, all.after().size()) > READ_KEYS_MAX || !SIZES.fit(all.after(), 0);
         }
         return new Outcome(done, all, mayBeTooLarge);
     }
