@@ -18,6 +18,7 @@ public final class StoreWrites {
         byte[] after = KeyValue.stamp(KeyValue.of(key, value), KeyValue.revision(before), 0);
         KeyValue.count(after, KeyValue.createRevision(before), KeyValue.version(before));
         store.writer().delete(store.hash().ofKeyIn(before), KeyValue.keyBytes(before));
+        store.keys().addKeysOf(new byte[][] {after}, 1);
         store.writer().load(store.hash().ofKeyIn(after), after);
     }
 }
