@@ -11,7 +11,6 @@ import io.tenure.raft.TimeReading;
 import io.tenure.security.User;
 import io.tenure.security.Users;
 import io.tenure.storage.disk.Disk;
-import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.FoundingFile;
 import io.tenure.storage.format.LogDirectory;
@@ -20,7 +19,7 @@ import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
-import io.tenure.storage.snapshot.SnapshotParts;
+import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.snapshot.SnapshotWriter;
 import java.io.Closeable;
 import java.io.IOException;
@@ -239,9 +238,7 @@ public final class Restore {
     /** Installs and verifies the snapshot that has just been written, and creates the other files. */
     private Created complete(SnapshotHeader header, int keys, RandomGenerator random) throws IOException {
         directory.rename(directory.path() + '/' + SnapshotWriter.TEMPORARY, directory.snapshot());
-        try (DiskFile file = disk.openForReading(directory.snapshot())) {
-            new SnapshotParts(file, directory.snapshot(), file.size(), 0).verifyTo(Math.max(1, file.size()));
-        }
+        new SnapshotReader(disk, directory.snapshot()).read(new SnapshotReader.Ignoring());
         directory.createFiles();
         new TimeFile(disk, directory.path()).write(TimeReading.of(TimeReading.ZERO.term(), header.timeMillis()));
         DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
