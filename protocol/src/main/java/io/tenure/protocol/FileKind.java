@@ -25,7 +25,7 @@ public enum FileKind {
     /** The magic number of bbolt follows the header of the first page. */
     ETCD_SNAPSHOT(
             "\\x00{8}.{8}\\xed\\xda\\x0c\\xed",
-            "looks like a snapshot of etcd, which 'tenure restore' reads from a file, but not from a pipe"),
+            "looks like a snapshot of etcd, which 'tenure restore' and 'tenure verify' read from a file, but not from a pipe"),
     REDIS_RDB(
             "REDIS\\d{4}|VALKEY\\d{3}",
             "looks like an RDB file of Redis; load it into a Redis server, and use 'kv import --from-redis'"),

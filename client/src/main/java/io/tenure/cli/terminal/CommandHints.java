@@ -8,7 +8,7 @@ import java.util.Set;
 /** Points from the commands and options of etcdctl, consul, redis-cli and the node to the right one. */
 public final class CommandHints {
     private static final Set<String> RESTORE_COMMANDS = Set.of("verify", "restore", "recover");
-    private static final Set<String> NODE_COMMANDS = Set.of("certs", "join", "rejoin", "begin", "demo");
+    private static final Set<String> NODE_COMMANDS = Set.of("certs", "join", "rejoin", "begin", "demo", "to-etcd");
 
     private CommandHints() {}
 

@@ -36,7 +36,7 @@ public final class BackupFile {
      * Reads the first line.
      *
      * @throws CorruptionException if that line is not a backup header; the message says why
-     * @throws StorageException if the file cannot be read
+     * @throws StorageException if the file cannot be read, or is of another {@link FileKind}
      */
     public BackupFile(Disk disk, String path) {
         this(disk, path, null);
@@ -52,15 +52,25 @@ public final class BackupFile {
                 throw new StorageException(path + " does not exist");
             }
             byte[] start = stream == null ? start(disk, path) : stream.readNBytes(START_BYTES);
-            header = BackupHeader.parse(start);
+            header = parseHeader(start);
             if (stream != null) {
                 int headerBytes = header.toBytes().length;
                 stream.unread(start, headerBytes, start.length - headerBytes);
             }
         } catch (IOException e) {
             throw unreadable(e);
+        }
+    }
+
+    /** A file of another known kind may well be intact. */
+    private BackupHeader parseHeader(byte[] start) {
+        try {
+            return BackupHeader.parse(start);
         } catch (IllegalArgumentException e) {
-            throw new CorruptionException(path + " is not a usable backup: " + e.getMessage());
+            String message = path + " is not a usable backup: " + e.getMessage();
+            boolean isOtherKind =
+                    !FileKind.BACKUP.matches(start) && FileKind.explain(start).isPresent();
+            throw isOtherKind ? new StorageException(message) : new CorruptionException(message);
         }
     }
 

@@ -9,29 +9,13 @@ import java.util.BitSet;
 import java.util.function.BiConsumer;
 
 /**
- * Reads a database of bbolt, in which etcd stores its data. It is a B+tree of pages, whose root maps the name of each
- * bucket to a further tree. The reader holds one page for each level. It reads no page twice, so no file can make it
- * loop. Every method throws {@link DamagedException} if the structure is invalid.
+ * Reads a database in the {@link BoltLayout}. The reader holds one page for each level. It reads no page twice, so no
+ * file can make it loop. Every method throws {@link DamagedException} if the structure is invalid.
  */
 final class BoltFile {
-    private static final int MAGIC = 0xED0CDAED;
-    private static final int VERSION = 2;
     private static final int PAGE_BYTES_MIN = 512;
     private static final int PAGE_BYTES_MAX = 1 << 24;
     private static final int DEPTH_MAX = 64;
-
-    /** A page begins with its number (8 bytes), kind (2), count of elements (2) and count of overflow pages (4). */
-    private static final int PAGE_HEADER_BYTES = 16;
-
-    private static final int BRANCH = 1;
-    private static final int LEAF = 2;
-    private static final int ELEMENT_BYTES = 16;
-
-    /** The value of a bucket begins with its root page and a sequence number. Without a root, a leaf follows. */
-    private static final int BUCKET_HEADER_BYTES = 16;
-
-    /** The fields of a meta page, which their checksum follows. */
-    private static final int META_BYTES = 56;
 
     /** The message says what is wrong, as a clause. */
     static final class DamagedException extends RuntimeException {
@@ -42,7 +26,6 @@ final class BoltFile {
         }
     }
 
-    /** One of the first two pages, which transactions write in turn. */
     private record Meta(int pageBytes, long root, long pageCount, long transaction) {}
 
     private final DiskFile file;
@@ -70,21 +53,23 @@ final class BoltFile {
     }
 
     private Meta metaAt(long position) throws IOException {
-        if (position + PAGE_HEADER_BYTES + META_BYTES + Long.BYTES > size) {
+        if (position + BoltLayout.META_BYTES > size) {
             return null;
         }
-        ByteBuffer fields = read(position + PAGE_HEADER_BYTES, META_BYTES + Long.BYTES);
-        long checksum = 0xcbf29ce484222325L; // FNV-1a
-        for (int at = 0; at < META_BYTES; at++) {
-            checksum = (checksum ^ (fields.get(at) & 0xff)) * 0x100000001b3L;
-        }
-        int pageBytes = fields.getInt(8);
-        boolean isValid = fields.getInt(0) == MAGIC
-                && fields.getInt(4) == VERSION
+        ByteBuffer page = read(position, BoltLayout.META_BYTES);
+        int pageBytes = page.getInt(BoltLayout.PAGE_BYTES_AT);
+        boolean isValid = page.getInt(BoltLayout.MAGIC_AT) == BoltLayout.MAGIC
+                && page.getInt(BoltLayout.VERSION_AT) == BoltLayout.VERSION
                 && pageBytes >= PAGE_BYTES_MIN
                 && pageBytes <= PAGE_BYTES_MAX
-                && fields.getLong(META_BYTES) == checksum;
-        return isValid ? new Meta(pageBytes, fields.getLong(16), fields.getLong(40), fields.getLong(48)) : null;
+                && page.getLong(BoltLayout.CHECKSUM_AT) == BoltLayout.checksumOf(page);
+        return isValid
+                ? new Meta(
+                        pageBytes,
+                        page.getLong(BoltLayout.ROOT_AT),
+                        page.getLong(BoltLayout.PAGE_COUNT_AT),
+                        page.getLong(BoltLayout.TRANSACTION_AT))
+                : null;
     }
 
     /** Returns the share of the file that has been read, from 0 to 1. Free pages are never read. */
@@ -103,39 +88,40 @@ final class BoltFile {
 
     /** Passes each key and value of a bucket, from the last key to the first. It works once for each bucket. */
     void forEachBackwards(ByteBuffer bucket, BiConsumer<ByteBuffer, ByteBuffer> action) throws IOException {
-        long root = part(bucket, 0, BUCKET_HEADER_BYTES).getLong(0);
+        long root = part(bucket, 0, BoltLayout.BUCKET_HEADER_BYTES).getLong(0);
         walk(
-                root != 0 ? page(root) : part(bucket, BUCKET_HEADER_BYTES, bucket.limit() - BUCKET_HEADER_BYTES),
+                root != 0
+                        ? page(root)
+                        : part(bucket, BoltLayout.BUCKET_HEADER_BYTES, bucket.limit() - BoltLayout.BUCKET_HEADER_BYTES),
                 0,
                 action);
     }
 
     private void walk(ByteBuffer page, int depth, BiConsumer<ByteBuffer, ByteBuffer> action) throws IOException {
-        ByteBuffer header = part(page, 0, PAGE_HEADER_BYTES);
-        int kind = header.getChar(8);
-        if ((kind != BRANCH && kind != LEAF) || depth > DEPTH_MAX) {
+        ByteBuffer header = part(page, 0, BoltLayout.PAGE_HEADER_BYTES);
+        int kind = header.getChar(BoltLayout.KIND_AT);
+        if ((kind != BoltLayout.BRANCH && kind != BoltLayout.LEAF) || depth > DEPTH_MAX) {
             throw new DamagedException("page " + header.getLong(0) + " is no part of a tree");
         }
-        for (int number = header.getChar(10) - 1; number >= 0; number--) {
-            int at = PAGE_HEADER_BYTES + number * ELEMENT_BYTES;
-            ByteBuffer element = part(page, at, ELEMENT_BYTES);
-            if (kind == BRANCH) {
-                walk(page(element.getLong(8)), depth + 1, action);
+        for (int number = header.getChar(BoltLayout.COUNT_AT) - 1; number >= 0; number--) {
+            int at = BoltLayout.PAGE_HEADER_BYTES + number * BoltLayout.ELEMENT_BYTES;
+            ByteBuffer element = part(page, at, BoltLayout.ELEMENT_BYTES);
+            if (kind == BoltLayout.BRANCH) {
+                walk(page(element.getLong(BoltLayout.BRANCH_CHILD_AT)), depth + 1, action);
             } else {
-                // A leaf's element has flags, the distance to its key, and the sizes of key and value.
-                long keyAt = at + Integer.toUnsignedLong(element.getInt(4));
-                ByteBuffer key = part(page, keyAt, element.getInt(8));
-                action.accept(key, part(page, keyAt + key.limit(), element.getInt(12)));
+                long keyAt = at + Integer.toUnsignedLong(element.getInt(BoltLayout.LEAF_DISTANCE_AT));
+                ByteBuffer key = part(page, keyAt, element.getInt(BoltLayout.LEAF_KEY_BYTES_AT));
+                action.accept(key, part(page, keyAt + key.limit(), element.getInt(BoltLayout.LEAF_VALUE_BYTES_AT)));
             }
         }
     }
 
     private ByteBuffer page(long number) throws IOException {
-        if (number < 2 || number >= meta.pageCount()) {
+        if (number < BoltLayout.META_PAGES || number >= meta.pageCount()) {
             throw new DamagedException("it refers to page " + Long.toUnsignedString(number) + ", which does not exist");
         }
         ByteBuffer page = read(number * meta.pageBytes(), meta.pageBytes());
-        long count = 1 + Integer.toUnsignedLong(page.getInt(12));
+        long count = 1 + Integer.toUnsignedLong(page.getInt(BoltLayout.OVERFLOW_AT));
         long bytes = count * meta.pageBytes();
 
         if (page.getLong(0) != number || number + count > meta.pageCount() || bytes >= Integer.MAX_VALUE) {

@@ -18,7 +18,6 @@ import io.tenure.storage.entry.KeptTtl;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.format.StorageException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,14 +32,8 @@ final class EtcdKeys {
     static final String HEAP_TOO_SMALL = "the keys and values do not fit in the memory of a node with this heap."
             + " Give this command and all nodes a larger heap (-Xmx), as docs/deployment.md describes";
 
-    /** A stored revision is its number (8 bytes), an underscore, and a position (8). A deletion adds the letter t. */
-    private static final int REVISION_BYTES = 17;
-
     /** The cluster time at which the restored cluster begins. With 0, it would count as lost. */
     private static final long START_MILLIS = 1;
-
-    /** It leaves room for the revisions of a restored cluster in the 61 bits that a record has for them. */
-    private static final long REVISION_MAX = 1L << 56;
 
     private static final int SHOWN_KEY_BYTES = 100;
 
@@ -67,10 +60,7 @@ final class EtcdKeys {
 
     /** Notes that etcd has reached a stored revision, and returns its number. */
     long reach(ByteBuffer stored) {
-        long number = stored.limit() < REVISION_BYTES
-                ? -1
-                : stored.order(ByteOrder.BIG_ENDIAN).getLong(0);
-        require(number >= 0 && number <= REVISION_MAX, "it has an invalid revision");
+        long number = EtcdRevision.numberIn(stored);
         revision = Math.max(revision, number);
         return number;
     }
@@ -86,13 +76,16 @@ final class EtcdKeys {
         long number = reach(storedRevision);
         require(number <= previousRevision, "its revisions are out of order");
         previousRevision = number;
+        if (!change.hasRemaining()) {
+            return; // A restore with --bump-revision has written it, only to raise the revision.
+        }
         Kv kv = EtcdSnapshot.parse(Kv.parser(), change);
         if (deleted.contains(kv.getKey())) {
             if (kv.getVersion() == 1) {
                 deleted.remove(kv.getKey()); // An even older change of it is a deletion again.
             }
         } else if (store.valueLength(kv.getKey().toByteArray()) < 0) {
-            if (storedRevision.limit() > REVISION_BYTES) {
+            if (EtcdRevision.isDeletion(storedRevision)) {
                 deleted.add(kv.getKey());
             } else {
                 boolean isPlausible = kv.getCreateRevision() > 0

@@ -2,6 +2,7 @@ package io.tenure.replica.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.tenure.api.etcd.proto.Kv;
 import io.tenure.api.etcd.proto.StoredLease;
 import io.tenure.api.etcd.proto.StoredRole;
 import io.tenure.api.etcd.proto.StoredUser;
@@ -11,6 +12,7 @@ import io.tenure.protocol.FileKind;
 import io.tenure.protocol.tls.Sha256;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,13 +22,27 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The file of {@code etcdctl snapshot save}, or the file {@code member/snap/db} of a stopped member, of etcd 3.4 or
  * later. Both are a {@link BoltFile}, and the first ends with its SHA-256.
  */
 public final class EtcdSnapshot {
+    /** The names of the buckets. */
+    static final String KEYS = "key";
+
+    static final String LEASES = "lease";
+    static final String META = "meta";
+    static final String AUTH = "auth";
+    static final String USERS = "authUsers";
+    static final String ROLES = "authRoles";
+
+    /** How the names of the scheduled and the finished compaction end in {@link #META}. */
+    static final String COMPACTION = "CompactRev";
+
     /** A database is a multiple of this size, so the size of a file tells whether a checksum follows. */
     private static final int SECTOR_BYTES = 512;
 
@@ -45,6 +61,13 @@ public final class EtcdSnapshot {
      */
     public record Contents(
             SavedState state, boolean hasChecksum, int detachedKeys, boolean needsLogin, EtcdUsers users) {}
+
+    /** What {@link #verify} has found in an intact file. */
+    public record Verified(long revision, boolean hasChecksum) {}
+
+    private interface Reading<T> {
+        T run(boolean hasChecksum) throws IOException;
+    }
 
     private final Disk disk;
     private final String path;
@@ -71,34 +94,63 @@ public final class EtcdSnapshot {
      * @throws StorageException if the file is damaged or cannot be read, or if a node could not hold its data
      */
     public Contents load(MemoryBounds memory, SettingsLimits limits, Progress progress) {
-        try (DiskFile file = disk.openMapped(path)) {
-            boolean hasChecksum = file.size() % SECTOR_BYTES != 0;
-            long size = file.size() - (hasChecksum ? CHECKSUM_BYTES : 0);
-            if (hasChecksum) {
-                verify(file, size, progress);
-            }
-            database = new BoltFile(file, size);
-            database.forEachBucket(buckets::put);
-            if (!buckets.containsKey("key") || !buckets.containsKey("meta")) {
-                throw new StorageException(path + " is a database of bbolt, but not that of etcd");
-            }
-            EtcdKeys keys = new EtcdKeys(memory, limits);
-            read(keys, progress);
-            boolean needsLogin = needsLogin();
-            return new Contents(keys.finish(), hasChecksum, keys.detachedCount(), needsLogin, readUsers(needsLogin));
-        } catch (BoltFile.DamagedException e) {
-            throw new StorageException(
-                    path + " is damaged or incomplete: " + e.getMessage() + ". Take another snapshot");
-        } catch (IOException e) {
-            throw new StorageException("cannot read " + path + ": " + StorageException.describe(e));
-        } catch (InternalError e) {
-            throw new StorageException("cannot read " + path + ": the file has shrunk, or its disk has failed");
+        try {
+            return open(progress, hasChecksum -> {
+                EtcdKeys keys = new EtcdKeys(memory, limits);
+                read(keys, progress);
+                boolean needsLogin = needsLogin();
+                return new Contents(
+                        keys.finish(), hasChecksum, keys.detachedCount(), needsLogin, readUsers(needsLogin));
+            });
         } catch (OutOfMemoryError e) {
             throw new StorageException(EtcdKeys.HEAP_TOO_SMALL);
         }
     }
 
-    private static void verify(DiskFile file, long size, Progress progress) throws IOException {
+    /**
+     * Checks the checksum, and parses every key and lease. It keeps none of them, so it cannot tell whether they fit in
+     * a node.
+     *
+     * @throws CorruptionException if the file is damaged
+     * @throws StorageException if it cannot be read
+     */
+    public Verified verify() {
+        return open((step, share) -> {}, hasChecksum -> {
+            LongAccumulator revision = new LongAccumulator(Math::max, 1);
+            forEachCompaction(stored -> revision.accumulate(EtcdRevision.numberIn(stored)));
+            forEach(LEASES, (id, value) -> parse(StoredLease.parser(), value));
+            forEach(KEYS, (stored, value) -> {
+                revision.accumulate(EtcdRevision.numberIn(stored));
+                parse(Kv.parser(), value);
+            });
+            return new Verified(revision.get(), hasChecksum);
+        });
+    }
+
+    private <T> T open(Progress progress, Reading<T> reading) {
+        try (DiskFile file = disk.openMapped(path)) {
+            boolean hasChecksum = file.size() % SECTOR_BYTES != 0;
+            long size = file.size() - (hasChecksum ? CHECKSUM_BYTES : 0);
+            if (hasChecksum) {
+                verifyChecksum(file, size, progress);
+            }
+            database = new BoltFile(file, size);
+            database.forEachBucket(buckets::put);
+            if (!buckets.containsKey(KEYS) || !buckets.containsKey(META)) {
+                throw new StorageException(path + " is a database of bbolt, but not that of etcd");
+            }
+            return reading.run(hasChecksum);
+        } catch (BoltFile.DamagedException e) {
+            throw new CorruptionException(
+                    path + " is damaged or incomplete: " + e.getMessage() + ". Take another snapshot");
+        } catch (IOException e) {
+            throw new StorageException("cannot read " + path + ": " + StorageException.describe(e));
+        } catch (InternalError e) {
+            throw new StorageException("cannot read " + path + ": the file has shrunk, or its disk has failed");
+        }
+    }
+
+    private static void verifyChecksum(DiskFile file, long size, Progress progress) throws IOException {
         if (size % SECTOR_BYTES != 0) {
             throw new BoltFile.DamagedException("it ends amid a page");
         }
@@ -115,15 +167,19 @@ public final class EtcdSnapshot {
         }
     }
 
-    private void read(EtcdKeys keys, Progress progress) throws IOException {
-        forEach("meta", (name, value) -> {
-            // A compaction removes deletions, which may have been the last revisions.
-            if (textOf(name).endsWith("CompactRev")) {
-                keys.reach(value);
+    /** A compaction removes deletions, which may have been the last revisions. */
+    private void forEachCompaction(Consumer<ByteBuffer> action) throws IOException {
+        forEach(META, (name, value) -> {
+            if (textOf(name).endsWith(COMPACTION)) {
+                action.accept(value);
             }
         });
-        forEach("lease", (id, value) -> keys.addLease(parse(StoredLease.parser(), value)));
-        forEach("key", (revision, value) -> {
+    }
+
+    private void read(EtcdKeys keys, Progress progress) throws IOException {
+        forEachCompaction(keys::reach);
+        forEach(LEASES, (id, value) -> keys.addLease(parse(StoredLease.parser(), value)));
+        forEach(KEYS, (revision, value) -> {
             keys.addOlder(revision, value);
             progress.report("Reading the keys", database.progress());
         });
@@ -131,7 +187,7 @@ public final class EtcdSnapshot {
 
     private boolean needsLogin() throws IOException {
         Map<String, ByteBuffer> values = new HashMap<>();
-        forEach("auth", (name, value) -> values.put(textOf(name), value));
+        forEach(AUTH, (name, value) -> values.put(textOf(name), value));
         return ByteBuffer.wrap(new byte[] {1}).equals(values.get("authEnabled"));
     }
 
@@ -139,8 +195,8 @@ public final class EtcdSnapshot {
         List<StoredUser> users = new ArrayList<>();
         List<StoredRole> roles = new ArrayList<>();
         if (needsLogin) {
-            forEach("authUsers", (name, value) -> users.add(0, parse(StoredUser.parser(), value)));
-            forEach("authRoles", (name, value) -> roles.add(parse(StoredRole.parser(), value)));
+            forEach(USERS, (name, value) -> users.add(0, parse(StoredUser.parser(), value)));
+            forEach(ROLES, (name, value) -> roles.add(parse(StoredRole.parser(), value)));
         }
         return new EtcdUsers(users, roles);
     }

@@ -256,10 +256,15 @@ public final class Restore {
      * of the next restore would fall.
      */
     private long baseIndex(long lastIndex, Instant savedAt) {
-        long clockIndex = microsSince(INDEX_ORIGIN) / MICROS_PER_INDEX;
+        long clockIndex = indexAt(clock.instant());
         return clockIndex > lastIndex
                 ? clockIndex
                 : lastIndex + INDEX_JUMP_MIN + Math.max(microsSince(savedAt), -INDEX_JUMP_MIN / 2);
+    }
+
+    /** Returns the index at which a cluster begins if it is restored at this time. */
+    static long indexAt(Instant time) {
+        return TimeUnit.MICROSECONDS.convert(Duration.between(INDEX_ORIGIN, time)) / MICROS_PER_INDEX;
     }
 
     private long microsSince(Instant time) {
@@ -267,7 +272,7 @@ public final class Restore {
     }
 
     /** Returns the names of the current users. Removed users still have {@code USER} records, and are left out. */
-    private static Set<String> namesOf(SortedMap<String, String> lines) {
+    static Set<String> namesOf(SortedMap<String, String> lines) {
         return Users.NONE.updatedTo(lines.values()).all().stream()
                 .map(User::name)
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -175,7 +175,8 @@ final class Main implements Callable<Integer> {
                     .addSubcommand(RejoinCommand.class)
                     .addSubcommand(BeginCommand.class)
                     .addSubcommand(RestoreCommands.FromBackup.class)
-                    .addSubcommand(RestoreCommands.FromSurvivor.class);
+                    .addSubcommand(RestoreCommands.FromSurvivor.class)
+                    .addSubcommand(ToEtcdCommand.class);
         }
         line.setExpandAtFiles(false); // A file name may begin with @.
         line.setCommandName(System.getProperty(DemoCommand.LAUNCHER_PROPERTY, "java -jar node.jar"));

@@ -9,7 +9,6 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.replica.backup.BackupWriter;
-import io.tenure.replica.backup.EtcdSnapshot;
 import io.tenure.replica.backup.Restore;
 import io.tenure.replica.backup.SavedState;
 import io.tenure.replica.backup.Survivor;
@@ -156,11 +155,8 @@ final class RestoreCommands {
         @Override
         Restore.Created create(
                 Settings settings, Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
-            if (FileDisk.isDirectory(file)) {
-                throw new StorageException(
-                        file + " is a directory, not a backup. \"tenure recover\" reads a data directory");
-            }
-            if (!BackupArgument.isStream(file) && EtcdSnapshot.isOne(disk, file)) {
+            BackupArgument.refuseDirectory(disk, file);
+            if (BackupArgument.isEtcdSnapshot(disk, file)) {
                 return new MoveFromEtcd(settings, out).run(file, restore, memory, dropsUsers, skipsHashCheck);
             }
             return BackupArgument.read(disk, file, backup -> restore(backup, restore, memory, out));
@@ -288,6 +284,7 @@ final class RestoreCommands {
             if (addresses.isEmpty()) {
                 throw new ParameterException(spec.commandLine(), "--cluster has no address");
             }
+            BackupArgument.refuseDirectoryOfEtcd(disk, from);
             if (!FileDisk.isStream(from) && BackupFile.isOne(disk, from)) {
                 throw new StorageException(from + " is a backup, which \"tenure restore\" reads");
             }

@@ -3,6 +3,7 @@ package io.tenure.server.cli;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.replica.backup.BackupFile;
+import io.tenure.replica.backup.EtcdSnapshot;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.ConfigurationFile;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description =
-                "Verifies a backup, or all files in the data directory of a node, and changes nothing. The node may be"
+                "Verifies a backup, a snapshot of etcd, or all files in the data directory of a node, and changes nothing. The node may be"
                         + " running, but a write in progress can then look like a torn write. The last"
                         + " line of the output is \"good\" or \"damaged\". Exits with 1 if it finds corruption.",
         mixinStandardHelpOptions = true,
@@ -65,7 +66,8 @@ final class VerifyCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "BACKUP",
             arity = "0..1",
-            description = "A file that \"kv backup\" has written, - for standard input, or a data directory.")
+            description =
+                    "A file that \"kv backup\" has written, - for standard input, a snapshot of etcd, or a data directory.")
     private String backup;
 
     VerifyCommand(Disk disk) {
@@ -90,7 +92,13 @@ final class VerifyCommand implements Callable<Integer> {
         boolean isBackup = backup != null
                 ? !FileDisk.isDirectory(path)
                 : BackupArgument.isStream(path) || BackupFile.isOne(disk, path);
-        boolean isGood = isBackup ? verifyBackup(path, out) : verifyDirectory(path, out);
+        BackupArgument.refuseDirectoryOfEtcd(disk, path);
+        boolean isGood;
+        if (BackupArgument.isEtcdSnapshot(disk, path)) {
+            isGood = verifyEtcdSnapshot(path, out);
+        } else {
+            isGood = isBackup ? verifyBackup(path, out) : verifyDirectory(path, out);
+        }
         out.println(isGood ? "good" : "damaged");
         out.flush();
         return isGood ? CommandLine.ExitCode.OK : Main.REFUSED;
@@ -124,6 +132,20 @@ final class VerifyCommand implements Callable<Integer> {
                     + snapshot.last().index() + " of term " + snapshot.last().term());
             return true;
         } catch (CorruptSnapshotException | CorruptionException e) {
+            out.println("corrupt: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean verifyEtcdSnapshot(String path, PrintWriter out) {
+        try {
+            EtcdSnapshot.Verified found = new EtcdSnapshot(disk, path).verify();
+            out.println(path + ": snapshot of etcd, up to revision " + found.revision());
+            if (!found.hasChecksum()) {
+                out.println("note: it has no checksum, so only its structure was checked");
+            }
+            return true;
+        } catch (CorruptionException e) {
             out.println("corrupt: " + e.getMessage());
             return false;
         }

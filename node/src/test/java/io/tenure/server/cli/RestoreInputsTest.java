@@ -58,6 +58,11 @@ final class RestoreInputsTest {
             assertThat(tenure("verify", pipeOf(Arrays.copyOf(backup, length)))).isEqualTo(Main.REFUSED);
             assertThat(printed).endsWith("\ndamaged\n");
         }
+        assertThat(tenure(
+                        "to-etcd", pipeOf(backup), directory.resolve("etcd.db").toString()))
+                .as(printed)
+                .isZero();
+        assertThat(printed).contains("Saved 2 keys");
         Path settings = settings("");
         assertThat(tenure("restore", "--conf", pipeOf(Files.readAllBytes(settings)), pipeOf(backup)))
                 .as(printed)
@@ -92,6 +97,9 @@ final class RestoreInputsTest {
                     "--key=" + root.key());
             assertThat(run.exitCode()).as(run.err()).isZero();
         }
+        assertThat(TenureRun.succeed(
+                        "to-etcd", backup, directory.resolve("etcd.db").toString()))
+                .contains("the users alice", "etcdctl auth enable");
         assertThat(tenure("restore", "--conf", settings("").toString(), backup))
                 .as(printed)
                 .isEqualTo(Main.REFUSED);

@@ -4,7 +4,6 @@ import static io.tenure.api.etcd.service.EtcdMessages.all;
 import static io.tenure.api.etcd.service.EtcdMessages.bytes;
 import static io.tenure.api.etcd.service.EtcdMessages.compact;
 import static io.tenure.api.etcd.service.EtcdMessages.delete;
-import static io.tenure.api.etcd.service.EtcdMessages.get;
 import static io.tenure.api.etcd.service.EtcdMessages.grant;
 import static io.tenure.api.etcd.service.EtcdMessages.lease;
 import static io.tenure.api.etcd.service.EtcdMessages.put;
@@ -52,11 +51,7 @@ final class MoveBySnapshotTest {
         assumeThat(RealEtcd.isInstalled()).as("etcd 3.5 is on the PATH").isTrue();
         real = new RealEtcd(directory);
         etcd = real.client();
-        Await.until(
-                "etcd serves",
-                () -> etcd.call(Rpc.RANGE, get("k").build(), CallOptions.NONE)
-                        .handle((response, failure) -> failure == null)
-                        .join());
+        real.awaitServing();
     }
 
     @AfterEach
@@ -68,12 +63,7 @@ final class MoveBySnapshotTest {
 
     private Path saveSnapshot(String name) throws Exception {
         Path file = directory.resolve(name + ".db");
-        Process save = new ProcessBuilder(
-                        "etcdctl", "--endpoints=127.0.0.1:" + real.port(), "snapshot", "save", file.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("etcdctl.log").toFile())
-                .start();
-        assertThat(save.waitFor()).isZero();
+        RealEtcd.run("etcdctl", "--endpoints=127.0.0.1:" + real.port(), "snapshot", "save", file.toString());
         return file;
     }
 
