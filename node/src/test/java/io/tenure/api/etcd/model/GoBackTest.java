@@ -179,7 +179,7 @@ final class GoBackTest {
         Random random = new Random(2);
         List<Kv> expected = new ArrayList<>();
         for (int i = 0; i < 6_000; i++) {
-            long revision = 10 + random.nextInt(2_000);
+            long revision = 10L + random.nextInt(2_000);
             expected.add(Kv.newBuilder()
                     .setKey(bytes("k/%04d".formatted(i)))
                     .setValue(randomBytes(random, i == 100 ? 8 << 20 : random.nextInt(1_000)))
