@@ -107,6 +107,10 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         if (line.getParent() == null && hint.isPresent()) {
             return hint.get();
         }
+        Optional<String> ours = CommandHints.insteadOfUserCommand(first);
+        if (line.getCommandName().equals("user") && ours.isPresent()) {
+            return "unknown command '" + first + "'; use " + ours.get();
+        }
         List<String> similar =
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
         return "unknown command '" + first + "'"
@@ -117,7 +121,8 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         String name = word.split("=", 2)[0];
         // The option may be meant for the program that the command runs.
         boolean runsProgram = List.of("lock", "register").contains(line.getCommandName());
-        return CommandHints.insteadOfOption(name, line.getCommandName())
+        String command = line.getCommandSpec().qualifiedName().replaceFirst("^kv ", "");
+        return CommandHints.insteadOfOption(name, command)
                 .map(ours -> "unknown option '" + name + "'; use " + ours + (runsProgram ? dashAdvice : ""))
                 .orElse("unknown option '" + word + "'" + dashAdvice);
     }

@@ -51,11 +51,31 @@ final class CommandHintsTest {
             get a --endpoints=h:1,     use --cluster
             --cacert ca.pem status,    use --ca FILE
             get a --password=secret,   use --token-file
+            user list --password=x,    use --token-file
+            user add b --user a:secret, use --token-file
             get a -w json,             use -o json
             lock k curl --cacert file, kv lock KEY -- COMMAND
             """)
     void theErrorForAnOptionOfAnotherToolNamesOurs(String line, String advice) {
         assertThat(errorOf("", line.split(" ", -1))).contains(advice).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            user add bob --password secret,           --token-out FILE
+            user add bob --new-user-password=secret,  --token-out FILE
+            user add bob --interactive=false,         --token-out FILE
+            user add bob:secret,                      --token-out FILE
+            user add bob --no-password,               use --no-token
+            user token add bob --token=secret,        --token-out FILE
+            user set bob --password secret,           kv user token add NAME
+            user passwd bob,                          kv user token add NAME
+            user grant-role bob role,                 kv user set NAME
+            user delete bob,                          kv user remove NAME
+            user get bob,                             kv user list
+            """)
+    void theErrorForAnotherUsersPasswordDoesNotNameTheCallersOwnLogin(String line, String advice) {
+        assertThat(errorOf("", line.split(" ", -1))).contains(advice).doesNotContain("secret", "--token-file");
     }
 
     @Test

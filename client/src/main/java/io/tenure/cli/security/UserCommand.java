@@ -6,6 +6,7 @@ import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.keys.KeyAnswers;
+import io.tenure.cli.terminal.CommandHints;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
@@ -268,6 +269,9 @@ public final class UserCommand extends Subcommand {
 
         @Override
         public Integer call() throws IOException {
+            if (name.contains(":")) {
+                throw usageError("a user name has no colon; in place of NAME:PASSWORD, use " + CommandHints.NEW_TOKEN);
+            }
             if (hasNoToken && file != null) {
                 throw usageError("--no-token cannot be combined with --token-out");
             }

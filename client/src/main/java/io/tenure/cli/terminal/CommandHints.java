@@ -7,6 +7,11 @@ import java.util.Set;
 
 /** Points from the commands and options of etcdctl, consul, redis-cli and the node to the right one. */
 public final class CommandHints {
+    /** What to use instead of a password for a new user. */
+    public static final String NEW_TOKEN = "--token-out FILE, because kv creates a random token, which is the password";
+
+    private static final String ANOTHER_TOKEN = "'kv user token add NAME', because a user's token is its password";
+    private static final String OWN_TOKEN = "--token-file FILE";
     private static final Set<String> RESTORE_COMMANDS = Set.of("verify", "restore", "recover");
     private static final Set<String> NODE_COMMANDS = Set.of("certs", "join", "rejoin", "begin", "demo", "to-etcd");
 
@@ -25,7 +30,23 @@ public final class CommandHints {
                 .map(advice -> "unknown command '" + word + "'; use " + advice);
     }
 
-    /** Returns what to use instead of an option that this command of kv lacks, or empty if there is no advice. */
+    /** Returns what to use instead of a command that {@code kv user} lacks, or empty if there is no advice. */
+    public static Optional<String> insteadOfUserCommand(String word) {
+        return Optional.ofNullable(
+                switch (word) {
+                    case "passwd" -> ANOTHER_TOKEN;
+                    case "grant-role", "revoke-role" -> "'kv user set NAME' with all of its rights";
+                    case "delete" -> "'kv user remove NAME'";
+                    case "get" -> "'kv user list'";
+                    default -> null;
+                });
+    }
+
+    /**
+     * Returns what to use instead of an option that a command of kv lacks, or empty if there is no advice.
+     *
+     * @param command all its words after "kv", such as "user add"
+     */
     public static Optional<String> insteadOfOption(String option, String command) {
         return Optional.ofNullable(
                 switch (option) {
@@ -33,7 +54,11 @@ public final class CommandHints {
                     case "--endpoints", "--endpoint", "-http-addr", "--host", "--port" ->
                         "--cluster HOST:PORT,HOST:PORT";
                     case "--cacert", "-ca-file", "--tls" -> "--ca FILE";
-                    case "--user", "--password", "--pass", "--token", "-token" -> "--token-file FILE";
+                    case "--user" -> OWN_TOKEN;
+                    case "--password", "--pass", "--token", "-token" -> forPassword(command);
+                    case "--new-user-password", "--interactive" ->
+                        command.startsWith("user") ? forPassword(command) : null;
+                    case "--no-password" -> command.equals("user add") ? "--no-token" : null;
                     case "-w", "--write-out", "--json" -> "-o json";
                     case "--command-timeout", "--dial-timeout" -> "--timeout TIME";
                     case "--lease" -> "'kv set KEY VALUE --ttl TIME'";
@@ -42,6 +67,14 @@ public final class CommandHints {
                     case "--rev" -> command.equals("watch") ? "--from" : "'kv get KEY --at REVISION'";
                     default -> null;
                 });
+    }
+
+    private static String forPassword(String command) {
+        return switch (command) {
+            case "user add", "user token add" -> NEW_TOKEN;
+            case "user set" -> ANOTHER_TOKEN;
+            default -> OWN_TOKEN;
+        };
     }
 
     private static String forPrefix(String command) {
