@@ -62,12 +62,24 @@ public record TlsFiles(Path ca, Path certificate, Path key) {
                 }
             }
         } catch (CertificateException | IllegalArgumentException e) {
-            throw new TlsFileException(file + " has a damaged or incomplete certificate; copy the file again", e);
+            throw new TlsFileException(file + " has " + whyUnreadable(e), e);
         }
         if (certificates.isEmpty()) {
             throw new TlsFileException(file + " has no certificate; copy the file again");
         }
         return List.copyOf(certificates);
+    }
+
+    /** Go and OpenSSL accept missing names that RFC 5280 forbids. The JDK tells those apart only by its message. */
+    private static String whyUnreadable(Exception failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (message.contains("Empty issuer DN")) {
+            return "a certificate whose CA has no name, which Java cannot read; issue the CA with a common name (commonName in cert-manager), and then its certificates";
+        }
+        if (message.contains("subject field is empty") || message.contains("Empty subject DN")) {
+            return "a certificate without a subject, which Java reads only if it has alternative names that are marked critical; issue it with a common name";
+        }
+        return "a damaged or incomplete certificate; copy the file again";
     }
 
     private byte[] readKey() throws TlsFileException {

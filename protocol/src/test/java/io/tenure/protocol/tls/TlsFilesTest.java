@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.ByteArrayOutputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -21,8 +22,15 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -188,6 +196,27 @@ final class TlsFilesTest {
         assertRefused(files.key(), leaf.getCertificatePEM().getBytes(UTF_8), "has no key, only BEGIN CERTIFICATE");
         assertRefused(
                 files.certificate(), leaf.getPrivateKeyPEM().getBytes(UTF_8), "no certificate, only BEGIN PRIVATE KEY");
+    }
+
+    @Test
+    void theErrorSaysWhenANameIsMissing() throws Exception {
+        assertRefused(files.certificate(), certificate("CN=ca", ""), "without a subject", "critical");
+        assertRefused(files.ca(), certificate("", ""), "CA has no name", "commonName");
+    }
+
+    /** Netty's builder would fail, because it has the JDK read its result. */
+    private byte[] certificate(String issuer, String subject) throws Exception {
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                        new X500Principal(issuer),
+                        BigInteger.ONE,
+                        root.getCertificate().getNotBefore(),
+                        root.getCertificate().getNotAfter(),
+                        new X500Principal(subject),
+                        root.getKeyPair().getPublic())
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+        ContentSigner signer = new JcaContentSignerBuilder("SHA256withECDSA")
+                .build(root.getKeyPair().getPrivate());
+        return pem("CERTIFICATE", builder.build(signer).getEncoded());
     }
 
     @Test
