@@ -61,6 +61,8 @@ etcd:
 #   >   openMetrics: false
 #   >   reloadMillis: 30000
 #   >   commonNames: false
+# To refuse revoked certificates, add this, which has no default:
+# >   crl: revoked.crl
 # To keep the certificates of etcd's clients (docs/etcd.md), also add these three, which have no default:
 # >   etcdCa: etcd/ca.crt
 # >   etcdCertificate: etcd/server.crt

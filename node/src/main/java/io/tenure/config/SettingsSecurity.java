@@ -2,6 +2,7 @@ package io.tenure.config;
 
 import io.tenure.command.FileNames;
 import io.tenure.protocol.tls.CertificateName;
+import io.tenure.protocol.tls.RevocationFile;
 import io.tenure.protocol.tls.TlsFiles;
 import java.util.Locale;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
  *
  * @param ca the path of the trusted certificates; like the next two, it is absolute or relative to the working
  *     directory
+ * @param crl the path of the certificate revocation lists, or null
  * @param realm the name that the certificates of this cluster carry
  * @param openMetrics whether {@code /metrics} needs no identity
  * @param reloadMillis how often the contents of the files are compared with those in use
@@ -22,6 +24,7 @@ public record SettingsSecurity(
         String ca,
         String certificate,
         String key,
+        String crl,
         String realm,
         Stage stage,
         boolean openMetrics,
@@ -83,6 +86,7 @@ public record SettingsSecurity(
                 SettingsPaths.file(section, "ca"),
                 SettingsPaths.file(section, "certificate"),
                 SettingsPaths.file(section, "key"),
+                section.has("crl") ? SettingsPaths.file(section, "crl") : null,
                 realm == null ? clusterId : realm,
                 section.choice("stage", Stage.REQUIRE),
                 section.bool("openMetrics", false),
@@ -97,6 +101,10 @@ public record SettingsSecurity(
         return new TlsFiles(FileNames.path(ca), FileNames.path(certificate), FileNames.path(key));
     }
 
+    public Optional<RevocationFile> crlFile() {
+        return Optional.ofNullable(crl).map(FileNames::path).map(RevocationFile::new);
+    }
+
     /** The files that the etcd port uses besides, if it has any. */
     public Optional<TlsFiles> etcdFiles() {
         return Optional.ofNullable(etcdCa)
@@ -107,6 +115,7 @@ public record SettingsSecurity(
     String summary() {
         return "TLS in stage " + stage.name().toLowerCase(Locale.ROOT) + " for realm " + realm + ", with certificate "
                 + certificate + ", key " + key + " and CA " + ca + ", checked for changes every " + reloadMillis + " ms"
+                + (crl == null ? "" : "; the certificates in " + crl + " are revoked")
                 + (etcdCa == null ? "" : "; the etcd port shows " + etcdCertificate + " and also trusts " + etcdCa)
                 + (commonNames ? "; common names are users on the etcd port" : "")
                 + (openMetrics ? "; /metrics is open to everyone" : "");

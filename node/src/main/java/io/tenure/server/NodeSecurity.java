@@ -101,7 +101,8 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     private NodeTls start(SettingsSecurity security, List<String> hosts, TlsProvider provider) {
-        NodeKeys.Source source = new NodeKeys.Source(security.files(), security.realm(), hosts, security.etcdFiles());
+        NodeKeys.Source source = new NodeKeys.Source(
+                security.files(), security.realm(), hosts, security.etcdFiles(), security.crlFile());
         NodeTls loaded;
         try {
             loaded = new NodeTls(

@@ -100,11 +100,11 @@ public record Network(
     }
 
     /**
-     * Returns an explanation if the node's certificate or its CA has expired or is not valid yet. It is empty without
-     * TLS. Any thread may call it.
+     * Returns an explanation if the node's certificate or its CA has expired, is not valid yet or is revoked. It is
+     * empty without TLS. Any thread may call it.
      */
-    public Optional<String> whyCertificateIsOutOfDate() {
-        return tls.flatMap(node -> node.keys().whyOutOfDate());
+    public Optional<String> whyCertificateIsInvalid() {
+        return tls.flatMap(NodeTls::whyCertificateIsInvalid);
     }
 
     public Channels channels() {

@@ -56,6 +56,7 @@ final class ConfigurationPageTest {
             "security.ca",
             "security.certificate",
             "security.key",
+            "security.crl",
             "security.etcdCa",
             "security.etcdCertificate",
             "security.etcdKey",

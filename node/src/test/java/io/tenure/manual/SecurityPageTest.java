@@ -1,8 +1,13 @@
 package io.tenure.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.tenure.config.Settings;
+import io.tenure.protocol.tls.RevocationFile;
+import io.tenure.protocol.tls.Revocations;
+import io.tenure.protocol.tls.TestCertificates;
+import io.tenure.protocol.tls.TlsKeys;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.FreePorts;
 import java.nio.file.Files;
@@ -56,6 +61,20 @@ final class SecurityPageTest {
                                     "export TENURE_CA=both.pem TENURE_TOKEN_FILE=alice.token; kv get app/sessions/1 2>&1 || true"))
                     .contains("has been removed");
         }
+    }
+
+    @Test
+    void aCertificateIsRevoked() throws Exception {
+        ManualShell shell = new ManualShell(directory, "");
+        assumeFalse(shell.runAll("command -v openssl || true").isBlank(), "no openssl on this machine");
+        TestCertificates certificates = new TestCertificates(directory.resolve("certs"), "production");
+        Files.writeString(directory.resolve("certs/ca.key"), certificates.caKey());
+        TlsKeys alice = certificates.user("alice").load();
+
+        shell.runAll(ManualShell.blocks(PAGE, "Revoke a certificate", "sh").get(0));
+
+        Revocations lists = new RevocationFile(directory.resolve("certs/revoked.crl")).read(alice.authorities());
+        assertThat(lists.wrongWith(alice.chain(), alice.authorities())).isPresent();
     }
 
     private static String local(String text) {

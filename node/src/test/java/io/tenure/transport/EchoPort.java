@@ -16,6 +16,7 @@ import io.tenure.protocol.Channels;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.tls.CommonKeys;
 import io.tenure.protocol.tls.Dialer;
+import io.tenure.protocol.tls.RevocationFile;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
@@ -31,6 +32,7 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +56,9 @@ import javax.net.ssl.SSLSocket;
  */
 public final class EchoPort implements AutoCloseable {
     static final String REALM = "test";
+
+    /** The port uses the revocation lists in this file, if it exists beside the CA's at the start. */
+    static final String CRL = "revoked.crl";
 
     public final TestCertificates certificates;
     final TlsFiles files;
@@ -101,8 +106,11 @@ public final class EchoPort implements AutoCloseable {
             throws IOException, TlsFileException {
         this.certificates = certificates;
         files = node.apply(certificates);
+        Optional<RevocationFile> crl = Optional.of(files.ca().resolveSibling(CRL))
+                .filter(Files::exists)
+                .map(RevocationFile::new);
         tls = new NodeTls(
-                new NodeKeys.Source(files, REALM, List.of("127.0.0.1"), Optional.empty()),
+                new NodeKeys.Source(files, REALM, List.of("127.0.0.1"), Optional.empty(), crl),
                 new NodeTls.Rules(acceptsPlaintext, true, false),
                 provider,
                 reloads);

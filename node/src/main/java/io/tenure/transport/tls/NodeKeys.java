@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.tenure.protocol.tls.Authorities;
 import io.tenure.protocol.tls.CertificateName;
+import io.tenure.protocol.tls.RevocationFile;
+import io.tenure.protocol.tls.Revocations;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.protocol.tls.TlsKeys;
@@ -34,8 +36,19 @@ public final class NodeKeys {
      *
      * @param hosts the hosts at which others reach the node
      * @param etcdFiles the certificate that the etcd port shows instead, and further CAs for its clients
+     * @param crl the file with the revocation lists
      */
-    public record Source(TlsFiles files, String realm, List<String> hosts, Optional<TlsFiles> etcdFiles) {}
+    public record Source(
+            TlsFiles files,
+            String realm,
+            List<String> hosts,
+            Optional<TlsFiles> etcdFiles,
+            Optional<RevocationFile> crl) {
+        /** For a node that has only its own three files. */
+        public Source(TlsFiles files, String realm, List<String> hosts) {
+            this(files, realm, hosts, Optional.empty(), Optional.empty());
+        }
+    }
 
     private final TlsKeys keys;
     private final X509TrustManager trust;
@@ -138,6 +151,23 @@ public final class NodeKeys {
                 .findFirst()
                 .or(() -> issuer.flatMap(Authorities::wrongWithDates).map(wrong -> "is from a CA that " + wrong))
                 .map(wrong -> "the node's certificate " + wrong);
+    }
+
+    /** Reads the revocation lists, which any CA in these files may have signed. It blocks. */
+    Revocations readRevocations(Source source) throws TlsFileException {
+        if (source.crl().isEmpty()) {
+            return Revocations.NONE;
+        }
+        List<X509Certificate> signers = Stream.of(
+                        etcd.authorities(), keys.chain(), etcd.shown().chain())
+                .flatMap(List::stream)
+                .toList();
+        return source.crl().get().read(signers);
+    }
+
+    /** Returns an explanation if these lists revoke the node's own certificate. */
+    Optional<String> whyRevokedBy(Revocations lists) {
+        return lists.wrongWith(keys.chain(), etcd.authorities()).map(wrong -> "the node's certificate " + wrong);
     }
 
     TlsKeys contents() {

@@ -9,14 +9,17 @@ import io.netty.channel.ChannelHandler;
 import io.tenure.protocol.tls.CertificateName;
 import io.tenure.protocol.tls.CommonKeys;
 import io.tenure.protocol.tls.Dialer;
+import io.tenure.protocol.tls.Revocations;
 import io.tenure.protocol.tls.TlsFileException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -77,6 +80,14 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
+    private interface Reading<T> {
+        T read() throws TlsFileException;
+    }
+
+    private interface Check {
+        void verify(Shown shown) throws CertificateException;
+    }
+
     private final NodeKeys.Source source;
     private final Rules rules;
     private final TlsProvider provider;
@@ -94,9 +105,13 @@ public final class NodeTls implements AutoCloseable {
     private final HandshakeQueue clientSteps = new HandshakeQueue();
 
     private volatile NodeKeys keys;
+    private volatile Revocations revocations;
 
-    /** Why the last reload failed, or null. Only the reload thread writes it. */
-    private volatile String problem;
+    /** Why the lists revoke this node's own certificate. It is kept, so that a health check verifies no signature. */
+    private volatile Optional<String> whyRevoked = Optional.empty();
+
+    /** What was wrong at the last reload. Only the reload thread writes it. */
+    private volatile List<String> problems = List.of();
 
     /**
      * Loads the files. It blocks.
@@ -109,7 +124,14 @@ public final class NodeTls implements AutoCloseable {
         this.rules = rules;
         this.reloads = reloads;
         this.provider = provider;
-        use(NodeKeys.load(source));
+        NodeKeys loaded = NodeKeys.load(source);
+        revocations = loaded.readRevocations(source);
+        Optional<String> revoked = loaded.whyRevokedBy(revocations);
+        if (revoked.isPresent()) {
+            throw new TlsFileException(
+                    revoked.get() + "; replace " + source.files().certificate());
+        }
+        use(loaded);
     }
 
     private void use(NodeKeys next) {
@@ -165,7 +187,14 @@ public final class NodeTls implements AutoCloseable {
 
     /** Whether the files could not be used when they were last read. */
     public boolean isReloadFailing() {
-        return problem != null;
+        return !problems.isEmpty();
+    }
+
+    /**
+     * Returns an explanation if others must refuse this node's certificate, for its dates or a revocation. It is quick.
+     */
+    public Optional<String> whyCertificateIsInvalid() {
+        return whyRevoked.or(keys::whyOutOfDate);
     }
 
     public ClientCertificates clientCertificates() {
@@ -247,49 +276,80 @@ public final class NodeTls implements AutoCloseable {
 
     /**
      * Registers the connection and then checks its certificate. In this order, a concurrent reload either sees the
-     * connection or has replaced the keys already.
+     * connection or has replaced the keys and lists already.
      */
     private void track(Channel channel, Shown shown) throws CertificateException {
         connections.put(channel, shown);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
         shown.verifyWith(keys);
+        requireNotRevoked(shown);
         clientCertificates.track(channel, shown.chain());
     }
 
+    private void requireNotRevoked(Shown shown) throws CertificateException {
+        Optional<String> wrong =
+                revocations.wrongWith(shown.chain(), keys.etcd().authorities());
+        if (wrong.isPresent()) {
+            throw new CertificateException("its certificate " + wrong.get());
+        }
+    }
+
+    /** The certificates and the revocation lists are read apart, so that a fault in one cannot hold up the other. */
     private void reload() {
         NodeKeys old = keys;
-        try {
-            use(old.reload(source));
-        } catch (TlsFileException | RuntimeException e) {
-            String cause = e instanceof TlsFileException ? e.getMessage() : e.toString();
-            if (!cause.equals(problem)) {
-                LOGGER.warn("cannot reload the certificates, so this node keeps using those that it has: {}", cause);
-            }
-            problem = cause;
-            return;
+        Revocations oldLists = revocations;
+        List<String> faults = new ArrayList<>();
+        NodeKeys next = readOrKeep(() -> old.reload(source), old, "certificates", faults);
+        revocations = readOrKeep(() -> next.readRevocations(source), oldLists, "revocation lists", faults);
+        Optional<String> revoked = next.whyRevokedBy(revocations);
+        revoked.ifPresent(why -> faults.add(why + "; replace " + source.files().certificate()));
+        if (revoked.isEmpty() || next.hasSameCertificate(old)) {
+            use(next);
         }
-        if (keys != old || problem != null) {
+        whyRevoked = keys.whyRevokedBy(revocations);
+        boolean hasNewLists = !revocations.equals(oldLists);
+        if (hasNewLists) {
+            LOGGER.info("reloaded the revocation lists");
+        }
+        faults.stream().filter(fault -> !problems.contains(fault)).forEach(LOGGER::warn);
+        if (keys != old || (faults.isEmpty() && isReloadFailing())) {
             LOGGER.info("reloaded the certificates; this node's certificate expires at {}", keys.certificateExpiry());
         }
-        problem = null;
+        problems = List.copyOf(faults);
         if (!keys.trustsAllAuthoritiesOf(old)) {
-            connections.forEach(this::closeIfUntrusted);
+            closeUnless(shown -> shown.verifyWith(keys), "the CA file");
+        }
+        if (hasNewLists || keys != old) {
+            closeUnless(this::requireNotRevoked, "the revocation lists");
         }
         if (!keys.hasSameCertificate(old)) {
             reconnectNodes();
         }
     }
 
-    private void closeIfUntrusted(Channel channel, Shown shown) {
+    private static <T> T readOrKeep(Reading<T> reading, T old, String what, List<String> faults) {
         try {
-            shown.verifyWith(keys);
-        } catch (CertificateException e) {
-            LOGGER.warn(
-                    "closed the connection with {} after the CA file changed: {}",
-                    channel.remoteAddress(),
-                    TlsErrors.inWords(e));
-            close(channel);
+            return reading.read();
+        } catch (TlsFileException | RuntimeException e) {
+            faults.add("cannot reload the " + what + ", so this node keeps using those that it has: "
+                    + (e instanceof TlsFileException ? e.getMessage() : e.toString()));
+            return old;
         }
+    }
+
+    private void closeUnless(Check check, String changed) {
+        connections.forEach((channel, shown) -> {
+            try {
+                check.verify(shown);
+            } catch (CertificateException e) {
+                LOGGER.warn(
+                        "closed the connection with {} after {} changed: {}",
+                        channel.remoteAddress(),
+                        changed,
+                        TlsErrors.inWords(e));
+                close(channel);
+            }
+        });
     }
 
     /**

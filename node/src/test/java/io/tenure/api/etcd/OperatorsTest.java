@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class OperatorsTest {
     private static final String OLD_FILES =
-            "etcdCa: old-ca.pem, etcdCertificate: server.pem, etcdKey: server.key, reloadMillis: 50";
+            "etcdCa: old-ca.pem, etcdCertificate: server.pem, etcdKey: server.key, crl: old.crl, reloadMillis: 50";
 
     @TempDir
     private static Path directory;
@@ -54,6 +54,8 @@ final class OperatorsTest {
         issue("app", "/O=team/CN=app", "extendedKeyUsage=clientAuth", "ed25519");
         issue("nobody", "/O=x,CN=app/CN=nobody", "extendedKeyUsage=clientAuth", "ed25519");
         issue("role", "/CN=role", "subjectAltName=URI:urn:tenure:secured:root", "ed25519");
+        issue("stolen", "/CN=app", "extendedKeyUsage=clientAuth", "ed25519");
+        revokeAsForEtcd("stolen");
         cluster = new SecuredCluster(directory, 2);
         cluster.stopAll();
         cluster.setEtcdPorts(id -> true, "");
@@ -74,6 +76,16 @@ final class OperatorsTest {
         programs.outputOf("openssl req -x509 -CA old-ca.pem -CAkey old-ca.key -nodes -addext basicConstraints=CA:FALSE"
                 + " -newkey %s -subj %s -addext %s -keyout %s.key -out %s.pem"
                         .formatted(key, subject, extension, name, name));
+    }
+
+    /** Writes the list in DER, which etcd's {@code --client-crl-file} needs. */
+    private static void revokeAsForEtcd(String holder) throws Exception {
+        Files.createFile(directory.resolve("revoked.txt"));
+        Files.writeString(directory.resolve("ca.cnf"), "[old]\ndatabase=revoked.txt\ndefault_md=sha256\n");
+        String ca = "openssl ca -config ca.cnf -name old -cert old-ca.pem -keyfile old-ca.key ";
+        programs.outputOf(ca + "-revoke " + holder + ".pem");
+        programs.outputOf(ca + "-gencrl -crldays 1 -out list.pem");
+        programs.outputOf("openssl crl -in list.pem -outform DER -out old.crl");
     }
 
     @AfterAll
@@ -115,6 +127,19 @@ final class OperatorsTest {
         try (LoggedLines log = new LoggedLines()) {
             assertThat(programs.run(etcdctl(1, "app") + "put app/k v").output()).contains("user name is empty");
             log.await("common name \"app\"; set security.commonNames: true");
+        }
+    }
+
+    @Test
+    void aCertificateThatEtcdHadRevokedStaysRevoked() throws Exception {
+        String put = "/v3/kv/put -d {\"key\":\"" + base64("app/stolen") + "\"}";
+        assertThat(programs.outputOf(curl(0, "app", put))).endsWith(":200");
+        for (String version : List.of("--tls-max 1.2", "--tlsv1.3")) {
+            try (LoggedLines log = new LoggedLines()) {
+                assertThat(programs.run(curl(0, "stolen", put) + version).exitCode())
+                        .isNotZero();
+                log.await("its certificate is revoked");
+            }
         }
     }
 

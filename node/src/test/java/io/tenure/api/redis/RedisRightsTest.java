@@ -373,8 +373,7 @@ final class RedisRightsTest {
     void aNodeThatHasMissedARevocationDoesNotPublishForThatUser() throws Exception {
         secured.addUser("publisher", "news/");
         NodeTls tls = new NodeTls(
-                new NodeKeys.Source(
-                        secured.cluster().nodeFiles(), SecuredCluster.REALM, List.of("127.0.0.1"), Optional.empty()),
+                new NodeKeys.Source(secured.cluster().nodeFiles(), SecuredCluster.REALM, List.of("127.0.0.1")),
                 new NodeTls.Rules(false, true, false),
                 TlsProvider.JDK,
                 null);

@@ -157,8 +157,8 @@ final class EntranceTest {
     /** A secured port's handlers never see a silent connection, so only the listener can make room. */
     @Test
     void aSecuredPortCountsBothSocketsOfATunnelAgainstSilentConnections(@TempDir Path folder) throws Exception {
-        NodeKeys.Source keys = new NodeKeys.Source(
-                new TestCertificates(folder, "test").node(), "test", List.of("127.0.0.1"), Optional.empty());
+        NodeKeys.Source keys =
+                new NodeKeys.Source(new TestCertificates(folder, "test").node(), "test", List.of("127.0.0.1"));
         NodeTls tls = new NodeTls(keys, new NodeTls.Rules(true, true, false), TlsProvider.JDK, null);
         open(network.with(Optional.of(tls)), 2, 1);
         tunnel(hello());

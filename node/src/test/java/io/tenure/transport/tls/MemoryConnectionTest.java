@@ -6,7 +6,6 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.tls.TestCertificates;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class MemoryConnectionTest {
     @Test
     void theSelfTestOfACertificateOutlastsTheNetworksDeadline(@TempDir Path directory) throws Exception {
-        NodeKeys keys = NodeKeys.load(new NodeKeys.Source(
-                new TestCertificates(directory, "prod").node(), "prod", List.of(), Optional.empty()));
+        NodeKeys keys =
+                NodeKeys.load(new NodeKeys.Source(new TestCertificates(directory, "prod").node(), "prod", List.of()));
         CompletableFuture<Boolean> stall = new CompletableFuture<>();
         Executor slowMachine = step -> {
             stall.completeOnTimeout(true, Limits.HANDSHAKE_MILLIS_MAX + 50, TimeUnit.MILLISECONDS)

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The contents of a file with certificates, a key or a token. Immutable. */
+/** The contents of a file with certificates, revocation lists, a key or a token. Immutable. */
 public final class CredentialFile {
     private static final int BYTES_MAX = 1 << 20;
     private static final Pattern ANY_LABEL = Pattern.compile("-----(BEGIN [A-Z0-9 ]{1,40})-----");
@@ -49,7 +49,8 @@ public final class CredentialFile {
             throw new TlsFileException(path + " is empty; check the command that writes it");
         }
         if (file.bytes.length > BYTES_MAX) {
-            throw new TlsFileException(path + " is larger than 1 MiB, so it is not a certificate, key or token");
+            throw new TlsFileException(path
+                    + " is larger than 1 MiB, which is the limit for certificates, keys, tokens and revocation lists");
         }
         if (isPipe) {
             PIPED.put(path, file);
@@ -74,6 +75,12 @@ public final class CredentialFile {
     /** The ASCII characters of the file. PEM and tokens have no others, so the file's encoding does not matter. */
     public String text() {
         return new String(bytes, StandardCharsets.US_ASCII).replaceAll("[\\x00\\uFFFD]", "");
+    }
+
+    /** Whether the file has PEM blocks and also control characters, which DER always has. */
+    boolean mixesPemAndDer() {
+        String text = text();
+        return ANY_LABEL.matcher(text).find() && text.chars().anyMatch(each -> each < '\t');
     }
 
     /**

@@ -5,12 +5,21 @@ import io.netty.pkitesting.X509Bundle;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Date;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.cert.X509v2CRLBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A new CA that issues certificates within milliseconds, as PEM files in one directory. */
 public final class TestCertificates {
@@ -114,6 +123,41 @@ public final class TestCertificates {
                         directory.resolve("constrained.pem"),
                         issued.getCertificatePEM() + intermediate.getCertificatePEM()),
                 Files.writeString(directory.resolve("constrained.key"), issued.getPrivateKeyPEM()));
+    }
+
+    /** Returns this CA's revocation list of these certificates, in PEM. */
+    public String revoke(TlsFiles... holders) throws Exception {
+        List<X509Certificate> revoked = new ArrayList<>();
+        for (TlsFiles holder : holders) {
+            revoked.add(holder.load().chain().get(0));
+        }
+        return pemOfList(listOf(authority, revoked));
+    }
+
+    /** Returns a revocation list in DER. It expired yesterday, which must not matter. */
+    static byte[] listOf(X509Bundle ca, List<X509Certificate> revoked) throws Exception {
+        X509v2CRLBuilder list = emptyList(ca);
+        revoked.forEach(each -> list.addCRLEntry(each.getSerialNumber(), daysAgo(2), CRLReason.keyCompromise));
+        return signed(list, ca);
+    }
+
+    static X509v2CRLBuilder emptyList(X509Bundle ca) {
+        return new JcaX509v2CRLBuilder(ca.getCertificate(), daysAgo(2)).setNextUpdate(daysAgo(1));
+    }
+
+    static byte[] signed(X509v2CRLBuilder list, X509Bundle ca) throws Exception {
+        return list.build(new JcaContentSignerBuilder("SHA256withECDSA")
+                        .build(ca.getKeyPair().getPrivate()))
+                .getEncoded();
+    }
+
+    static String pemOfList(byte[] list) {
+        return "-----BEGIN X509 CRL-----\n" + Base64.getMimeEncoder().encodeToString(list)
+                + "\n-----END X509 CRL-----\n";
+    }
+
+    private static Date daysAgo(int days) {
+        return Date.from(Instant.now().minus(Duration.ofDays(days)));
     }
 
     private TlsFiles client(CertificateName.Role role) {

@@ -71,7 +71,7 @@ final class Health {
             checks.put(
                     "certificate",
                     () -> CompletableFuture.completedFuture(
-                            network.whyCertificateIsOutOfDate().orElse(PASSED)));
+                            network.whyCertificateIsInvalid().orElse(PASSED)));
         }
         return run(request, checks);
     }
