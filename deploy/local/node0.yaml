@@ -67,6 +67,8 @@ etcd:
 # >   etcdCa: etcd/ca.crt
 # >   etcdCertificate: etcd/server.crt
 # >   etcdKey: etcd/server.key
+# If etcd had no users, also name the user as which those certificates act:
+# >   etcdUser: etcd
 
 # By default (`auto`), the cluster chooses `lan` for one data center, or `geo` for round trips of up to 300 ms.
 # Where a default depends on the profile, this file shows that of `lan`.

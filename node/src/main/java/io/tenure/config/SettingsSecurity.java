@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
  * @param reloadMillis how often the contents of the files are compared with those in use
  * @param commonNames whether the etcd port takes the common name of a certificate without a role for a user
  * @param etcdCa the path of further CAs for the etcd port's clients; like the next two, null if the port has no files
+ * @param etcdUser the user of every certificate of {@code etcdCa} that names none, or null
  */
 public record SettingsSecurity(
         String ca,
@@ -32,13 +33,16 @@ public record SettingsSecurity(
         boolean commonNames,
         String etcdCa,
         String etcdCertificate,
-        String etcdKey) {
+        String etcdKey,
+        String etcdUser) {
     /** The value of {@code security} that lets a node run without TLS beyond loopback. */
     static final String NONE = "none";
 
     private static final Pattern REALM = Pattern.compile(CertificateName.REALM);
     private static final String REALM_ALLOWED =
             "1..64 letters, digits, dots, dashes, underscores, beginning with a letter or digit";
+    private static final Pattern ANY_TEXT = Pattern.compile(".*");
+    private static final String USER_ALLOWED = "the name of a user";
 
     /** The steps by which a running cluster moves to TLS, one rolling restart each. */
     public enum Stage {
@@ -94,7 +98,23 @@ public record SettingsSecurity(
                 section.bool("commonNames", false),
                 hasEtcdFiles ? SettingsPaths.file(section, "etcdCa") : null,
                 hasEtcdFiles ? SettingsPaths.file(section, "etcdCertificate") : null,
-                hasEtcdFiles ? SettingsPaths.file(section, "etcdKey") : null));
+                hasEtcdFiles ? SettingsPaths.file(section, "etcdKey") : null,
+                readEtcdUser(section, hasEtcdFiles)));
+    }
+
+    private static String readEtcdUser(SettingsSection section, boolean hasEtcdFiles) {
+        String user = section.matching("etcdUser", false, ANY_TEXT, USER_ALLOWED);
+        if (user != null && CertificateName.wrongWithUser(user) != null) {
+            throw section.refuse("etcdUser", user, CertificateName.wrongWithUser(user), USER_ALLOWED);
+        }
+        if (user != null && !hasEtcdFiles) {
+            throw section.refuse(
+                    "etcdUser",
+                    user,
+                    "it applies only to the certificates of etcdCa",
+                    USER_ALLOWED + ", if you also set security.etcdCa");
+        }
+        return user;
     }
 
     public TlsFiles files() {
@@ -118,6 +138,7 @@ public record SettingsSecurity(
                 + (crl == null ? "" : "; the certificates in " + crl + " are revoked")
                 + (etcdCa == null ? "" : "; the etcd port shows " + etcdCertificate + " and also trusts " + etcdCa)
                 + (commonNames ? "; common names are users on the etcd port" : "")
+                + (etcdUser == null ? "" : "; other certificates of " + etcdCa + " act as user " + etcdUser)
                 + (openMetrics ? "; /metrics is open to everyone" : "");
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.protocol.tls.Tokens;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Decides what a caller may do, for every request on every port. Any thread may call it. */
@@ -118,7 +119,12 @@ public final class Access {
         if (identity.kind() != Identity.Kind.USER) {
             return () -> {};
         }
-        Login login = new Login(identity, close);
+        return onceFalse(current -> current.of(identity) != null, close);
+    }
+
+    /** Like {@link #onRevoked}, for any quick condition on the users. */
+    public Registration onceFalse(Predicate<Users> isValid, Runnable close) {
+        Login login = new Login(isValid, close);
         logins.add(login);
         login.closeIfRevoked();
         return login;
@@ -130,16 +136,16 @@ public final class Access {
     }
 
     private final class Login implements Registration {
-        private final Identity identity;
+        private final Predicate<Users> isValid;
         private final Runnable close;
 
-        Login(Identity identity, Runnable close) {
-            this.identity = identity;
+        Login(Predicate<Users> isValid, Runnable close) {
+            this.isValid = isValid;
             this.close = close;
         }
 
         void closeIfRevoked() {
-            if (users.get().of(identity) == null && logins.remove(this)) {
+            if (!isValid.test(users.get()) && logins.remove(this)) {
                 close.run();
             }
         }

@@ -48,8 +48,13 @@ public record Identity(Kind kind, String user, ByteString tokenHash) {
             case NODE -> NODE;
             case ROOT -> ROOT;
             case MONITOR -> MONITOR;
-            case USER -> new Identity(Kind.USER, name.user(), ByteString.EMPTY);
+            case USER -> ofUser(name.user());
         };
+    }
+
+    /** A user that has shown a certificate. */
+    public static Identity ofUser(String name) {
+        return new Identity(Kind.USER, name, ByteString.EMPTY);
     }
 
     /** Whether the caller's connection is encrypted, so that it may carry a token. */

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import io.tenure.protocol.MapKey;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The users as of one point in the log. Immutable. */
 public final class Users {
@@ -21,6 +23,7 @@ public final class Users {
     private final Map<String, User> byName = new HashMap<>();
     private final Map<MapKey, User> byTokenHash = new HashMap<>();
     private final Map<Integer, String> namesByNumber = new HashMap<>();
+    private final Set<String> removedNames = new HashSet<>();
     private long version;
     private int lastNumber;
 
@@ -41,7 +44,9 @@ public final class Users {
         version = Math.max(version, user.version());
         lastNumber = Math.max(lastNumber, user.number());
         namesByNumber.put(user.number(), user.name());
-        if (!user.isRemoved()) {
+        if (user.isRemoved()) {
+            removedNames.add(user.name());
+        } else {
             byName.put(user.name(), user);
             user.record().getTokenHashesList().forEach(hash -> byTokenHash.put(MapKey.of(hash), user));
         }
@@ -60,6 +65,11 @@ public final class Users {
     /** Returns null if there is no such user. */
     public User named(String name) {
         return byName.get(name);
+    }
+
+    /** Whether the last user with this name has been removed. */
+    boolean isRemoved(String name) {
+        return removedNames.contains(name);
     }
 
     /** Returns null if no user has this token. */

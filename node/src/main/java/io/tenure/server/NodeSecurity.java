@@ -110,7 +110,8 @@ public final class NodeSecurity implements AutoCloseable {
                     new NodeTls.Rules(
                             security.stage().acceptsPlaintext(),
                             security.stage().dialsTls(),
-                            security.commonNames()),
+                            security.commonNames(),
+                            Optional.ofNullable(security.etcdUser())),
                     provider,
                     reloads);
         } catch (TlsFileException e) {

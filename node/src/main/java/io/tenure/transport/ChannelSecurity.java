@@ -3,6 +3,7 @@ package io.tenure.transport;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.tenure.protocol.proto.ConnectionPurpose;
+import io.tenure.security.DefaultUser;
 import io.tenure.security.Identity;
 import java.util.Optional;
 
@@ -24,6 +25,11 @@ public interface ChannelSecurity {
      * reached the port's handlers, and anonymous before.
      */
     Identity identity();
+
+    /** On the etcd port, returns the rule that replaces {@link #identity} if the certificate has a default user. */
+    default Optional<DefaultUser> defaultUser() {
+        return Optional.empty();
+    }
 
     /** Returns whether the memory budget has room for the connection. An authenticated one reserves that room. */
     default boolean hasMemory() {

@@ -1,6 +1,5 @@
 package io.tenure.transport;
 
-import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -13,6 +12,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ConnectionPurpose;
 import io.tenure.protocol.tls.CertificateName;
+import io.tenure.security.DefaultUser;
 import io.tenure.security.Identity;
 import io.tenure.transport.tls.Countdown;
 import io.tenure.transport.tls.NodeTls;
@@ -38,6 +38,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     private static final int NAME_CHARS_MAX = 64;
 
+    private static final String OR_DEFAULT_USER =
+            ", or name a user for all other certificates of etcdCa in security.etcdUser";
     private static final String NO_MEMORY = "the node has no memory for more TLS connections; give it a larger heap";
 
     /** What the connections of a port share. */
@@ -69,7 +71,9 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private ChannelHandlerContext context;
     private State state = State.AWAITING_FIRST_BYTE;
     private Identity identity = Identity.NOBODY;
-    /** Why the client's certificate proves no identity. Null if it does, or if there is none. */
+    private Optional<DefaultUser> defaultUser = Optional.empty();
+
+    /** What to log if a certificate without a role turns out to prove no user, or null. */
     private String whyCertificateIsIgnored;
 
     private Countdown deadline;
@@ -92,6 +96,11 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     @Override
     public Identity identity() {
         return identity;
+    }
+
+    @Override
+    public Optional<DefaultUser> defaultUser() {
+        return defaultUser;
     }
 
     @Override
@@ -230,7 +239,9 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
                 identify(established
                         .name()
                         .map(Identity::of)
-                        .or(() -> established.commonName().map(this::identityOfCommonName))
+                        .or(() -> established
+                                .commonName()
+                                .map(name -> identityOfCommonName(name, established.hasDefaultUser())))
                         .orElse(Identity.NOBODY));
             case ChannelInputShutdownEvent _ -> onInputEnded();
             case SslCloseCompletionEvent closeNotify when closeNotify.isSuccess() -> onInputEnded();
@@ -283,18 +294,23 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
         }
     }
 
-    private Identity identityOfCommonName(String name) {
+    private Identity identityOfCommonName(String name, boolean hasDefaultUser) {
+        NodeTls.Rules rules = port.tls().rules();
         String wrong = CertificateName.wrongWithUser(name);
-        if (!port.tls().rules().usesCommonNames()) {
-            whyCertificateIsIgnored = "set security.commonNames: true to take that name for the user";
-        } else if (wrong != null) {
-            whyCertificateIsIgnored = wrong;
+        String advice;
+        if (hasDefaultUser) {
+            defaultUser = Optional.of(new DefaultUser(rules.etcdUser().orElseThrow(), name, rules.usesCommonNames()));
+            advice = "that user has been removed, or the user of security.etcdUser does not exist";
+        } else if (!rules.usesCommonNames()) {
+            advice = "set security.commonNames: true to take that name for the user" + OR_DEFAULT_USER;
         } else {
-            return new Identity(Identity.Kind.USER, name, ByteString.EMPTY);
+            advice = (wrong == null ? "there is no such user, so add it" : wrong + ", so issue another certificate")
+                    + OR_DEFAULT_USER;
         }
-        whyCertificateIsIgnored = "its certificate has only the common name \"" + OneLine.of(name, NAME_CHARS_MAX)
-                + "\"; " + whyCertificateIsIgnored;
-        return Identity.NOBODY;
+        whyCertificateIsIgnored =
+                "its certificate has only the common name \"" + OneLine.of(name, NAME_CHARS_MAX) + "\"; " + advice;
+        boolean namesUser = rules.usesCommonNames() && wrong == null;
+        return namesUser ? Identity.ofUser(name) : Identity.NOBODY;
     }
 
     @Override

@@ -60,6 +60,7 @@ final class ConfigurationPageTest {
             "security.etcdCa",
             "security.etcdCertificate",
             "security.etcdKey",
+            "security.etcdUser",
             "security.realm");
 
     record Row(String name, String defaultValue, String range) {}

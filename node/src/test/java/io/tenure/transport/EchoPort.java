@@ -111,7 +111,7 @@ public final class EchoPort implements AutoCloseable {
                 .map(RevocationFile::new);
         tls = new NodeTls(
                 new NodeKeys.Source(files, REALM, List.of("127.0.0.1"), Optional.empty(), crl),
-                new NodeTls.Rules(acceptsPlaintext, true, false),
+                new NodeTls.Rules(acceptsPlaintext, true),
                 provider,
                 reloads);
         network = Network.open(Thread::new, System::nanoTime, new ClientMemory(memoryBytesMax, System::nanoTime))

@@ -2,6 +2,7 @@ package io.tenure.server.cli;
 
 import io.tenure.config.RequiredSecurity;
 import io.tenure.config.Settings;
+import io.tenure.config.SettingsSecurity;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.replica.backup.EtcdSnapshot;
 import io.tenure.replica.backup.Restore;
@@ -52,10 +53,21 @@ final class MoveFromEtcd {
                     "Users and roles were not moved. Once the node runs, create them with these commands, and give each client its user's token as the password:");
             contents.users().commands().forEach(line -> out.println("  " + line));
         }
+        if (!contents.needsLogin()) {
+            adviseDefaultUser();
+        }
         if (settings.etcd().bind().isEmpty()) {
             out.println("These settings have no etcd port. Add \"etcd: {port: 2379}\" for etcd's clients.");
         }
         return created;
+    }
+
+    private void adviseDefaultUser() {
+        String user = settings.security().map(SettingsSecurity::etcdUser).orElse("etcd");
+        out.println(
+                "etcd had no users, so with TLS it served every certificate of its CA. For the same, the security settings need etcdCa and \"etcdUser: "
+                        + user + "\" (docs/etcd.md). Once the node runs, create that user:");
+        out.println("  kv user add " + user + " --admin --no-token");
     }
 
     /** No user is stored, so the node itself could not tell later that these data need a login. */

@@ -48,6 +48,7 @@ final class EtcdTls implements X509TrustManager {
     private final TlsKeys shown;
     private final X509TrustManager ownTrust;
     private final X509TrustManager anyTrust;
+    private final X509TrustManager etcdTrust;
     private final SslContext server;
 
     /** {@code shown} has the port's certificate and further CAs. Without files for the port, it is {@code node}. */
@@ -56,6 +57,7 @@ final class EtcdTls implements X509TrustManager {
         this.shown = shown;
         ownTrust = node.trust();
         anyTrust = new TlsKeys(authorities(), List.of(), null).trust();
+        etcdTrust = shown.trust();
         try {
             server = SslContextBuilder.forServer(shown.key(), shown.chain())
                     .sslProvider(SslProvider.JDK)
@@ -100,6 +102,20 @@ final class EtcdTls implements X509TrustManager {
         if (name.isPresent() && !name.get().realm().equals(realm)) {
             throw new CertificateException(
                     "its certificate belongs to realm " + name.get().realm() + ", not to " + realm);
+        }
+    }
+
+    /**
+     * Whether a chain names no role, and is valid with only the port's own CAs. Any client can append their
+     * certificates.
+     */
+    boolean isOfEtcdCa(X509Certificate[] chain) {
+        try {
+            Authorities.verify(etcdTrust, chain, false);
+            new Authorities(shown.authorities()).requireValidNow(chain, false);
+            return CertificateName.of(chain[0]).isEmpty();
+        } catch (CertificateException e) {
+            return false;
         }
     }
 

@@ -35,7 +35,8 @@ final class HandshakeSteps {
      */
     @FunctionalInterface
     interface Check {
-        void verify(X509Certificate[] chain) throws CertificateException;
+        /** Returns {@link TlsEstablished#hasDefaultUser}. */
+        boolean verify(X509Certificate[] chain) throws CertificateException;
     }
 
     /**
@@ -47,7 +48,7 @@ final class HandshakeSteps {
     record Result(ByteBuf output, Session established, String failure) {}
 
     /** A complete handshake; {@code rest} has the bytes that arrived after it. */
-    record Session(SSLEngine engine, Optional<X509Certificate> certificate, ByteBuf rest) {}
+    record Session(SSLEngine engine, TlsEstablished peer, ByteBuf rest) {}
 
     private final Function<ByteBuf, SSLEngine> engines;
     private final Check check;
@@ -106,8 +107,7 @@ final class HandshakeSteps {
                 engine = engines.apply(input);
                 engine.beginHandshake();
             }
-            return new Result(
-                    output, exchange(output) ? new Session(engine, verifiedCertificate(), input) : null, null);
+            return new Result(output, exchange(output) ? new Session(engine, verifiedPeer(), input) : null, null);
         } catch (CertificateException e) {
             // The engine has no alert for this. Its output has a new session ticket, with which the client would resume
             // forever. Without one, it returns to a full handshake, whose alert tells it the cause.
@@ -186,16 +186,15 @@ final class HandshakeSteps {
         return ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
     }
 
-    private Optional<X509Certificate> verifiedCertificate() throws CertificateException {
+    private TlsEstablished verifiedPeer() throws CertificateException {
         X509Certificate[] chain;
         try {
             var shown = engine.getSession().getPeerCertificates();
             chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
         } catch (SSLPeerUnverifiedException e) {
-            return Optional.empty(); // Only a client may come without a certificate.
+            return new TlsEstablished(Optional.empty(), false); // Only a client may come without a certificate.
         }
-        check.verify(chain);
-        return Optional.of(chain[0]);
+        return new TlsEstablished(Optional.of(chain[0]), check.verify(chain));
     }
 
     private ByteBuf withAlert(ByteBuf output) {

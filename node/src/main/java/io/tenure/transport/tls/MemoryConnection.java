@@ -28,9 +28,8 @@ final class MemoryConnection implements AutoCloseable {
     /** {@code steps} must run each step of the handshake on the calling thread. */
     MemoryConnection(NodeKeys keys, Supplier<SSLEngine> serverEngines, String host, Executor steps)
             throws SSLException {
-        HandshakeSteps accepting = new HandshakeSteps(hello -> serverEngines.get(), chain -> keys.verify(chain, false));
-        HandshakeSteps dialing =
-                new HandshakeSteps(nothing -> keys.newClientEngine(host, -1), chain -> keys.verify(chain, true));
+        HandshakeSteps accepting = new HandshakeSteps(hello -> serverEngines.get(), checkWith(keys, false));
+        HandshakeSteps dialing = new HandshakeSteps(nothing -> keys.newClientEngine(host, -1), checkWith(keys, true));
         server = new EmbeddedChannel(new TlsHandshake(accepting, steps, false), new Sink());
         // The network's deadline would blame the certificate for a slow machine, so this channel's clock is stopped.
         client = EmbeddedChannel.builder()
@@ -42,6 +41,13 @@ final class MemoryConnection implements AutoCloseable {
             close();
             throw new SSLException(failure.getMessage(), failure);
         }
+    }
+
+    private static HandshakeSteps.Check checkWith(NodeKeys keys, boolean isOfServer) {
+        return chain -> {
+            keys.verify(chain, isOfServer);
+            return false;
+        };
     }
 
     /** Sends this many bytes in each direction. */

@@ -180,7 +180,7 @@ public final class NodeKeys {
 
     boolean trustsAllAuthoritiesOf(NodeKeys other) {
         return keys.authorities().containsAll(other.keys.authorities())
-                && etcd.authorities().containsAll(other.etcd.authorities());
+                && etcd.shown().authorities().containsAll(other.etcd.shown().authorities());
     }
 
     EtcdTls etcd() {

@@ -54,8 +54,15 @@ public final class NodeTls implements AutoCloseable {
      * Whether a node accepts plaintext and dials with TLS, at its current stage of the migration to TLS.
      *
      * @param usesCommonNames whether the etcd port takes the common name of a certificate without a role for a user
+     * @param etcdUser the user of the certificates of etcd's CA that name none
      */
-    public record Rules(boolean acceptsPlaintext, boolean dialsTls, boolean usesCommonNames) {}
+    public record Rules(
+            boolean acceptsPlaintext, boolean dialsTls, boolean usesCommonNames, Optional<String> etcdUser) {
+        /** For a node that takes only roles from certificates. */
+        public Rules(boolean acceptsPlaintext, boolean dialsTls) {
+            this(acceptsPlaintext, dialsTls, false, Optional.empty());
+        }
+    }
 
     /** The ports whose handshakes differ. */
     public enum Port {
@@ -69,11 +76,14 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /** The certificate that the other side of an open connection has shown. */
-    private record Shown(List<X509Certificate> chain, Port port, boolean isDialed) {
+    private record Shown(List<X509Certificate> chain, Port port, boolean isDialed, boolean hasDefaultUser) {
         void verifyWith(NodeKeys keys) throws CertificateException {
             X509Certificate[] certificates = chain.toArray(X509Certificate[]::new);
             if (port == Port.ETCD) {
                 keys.etcd().verify(certificates);
+                if (hasDefaultUser && !keys.etcd().isOfEtcdCa(certificates)) {
+                    throw new CertificateException("its certificate is not signed by a CA in security.etcdCa");
+                }
             } else {
                 keys.verify(certificates, isDialed);
             }
@@ -213,7 +223,7 @@ public final class NodeTls implements AutoCloseable {
     private void dial(Channel channel, InetSocketAddress address) {
         HandshakeSteps steps = new HandshakeSteps(
                 nothing -> keys.newClientEngine(address.getHostString(), address.getPort()),
-                chain -> track(channel, new Shown(List.of(chain), Port.PEERS, true)));
+                chain -> track(channel, chain, Port.PEERS, true));
         channel.pipeline().addLast(new TlsHandshake(steps, peerSteps.of(channel), true));
     }
 
@@ -227,8 +237,8 @@ public final class NodeTls implements AutoCloseable {
             tlsConnections.incrementAndGet();
             channel.closeFuture().addListener(closed -> tlsConnections.decrementAndGet());
         }
-        HandshakeSteps steps = new HandshakeSteps(
-                hello -> newServerEngine(hello, port), chain -> track(channel, new Shown(List.of(chain), port, false)));
+        HandshakeSteps steps =
+                new HandshakeSteps(hello -> newServerEngine(hello, port), chain -> track(channel, chain, port, false));
         return new TlsHandshake(steps, (isPeerPort ? peerSteps : clientSteps).of(channel), false);
     }
 
@@ -276,14 +286,19 @@ public final class NodeTls implements AutoCloseable {
 
     /**
      * Registers the connection and then checks its certificate. In this order, a concurrent reload either sees the
-     * connection or has replaced the keys and lists already.
+     * connection or has replaced the keys and lists already. Returns {@link TlsEstablished#hasDefaultUser}.
      */
-    private void track(Channel channel, Shown shown) throws CertificateException {
+    private boolean track(Channel channel, X509Certificate[] chain, Port port, boolean isDialed)
+            throws CertificateException {
+        boolean hasDefaultUser =
+                port == Port.ETCD && rules.etcdUser().isPresent() && keys.etcd().isOfEtcdCa(chain);
+        Shown shown = new Shown(List.of(chain), port, isDialed, hasDefaultUser);
         connections.put(channel, shown);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
         shown.verifyWith(keys);
         requireNotRevoked(shown);
         clientCertificates.track(channel, shown.chain());
+        return hasDefaultUser;
     }
 
     private void requireNotRevoked(Shown shown) throws CertificateException {

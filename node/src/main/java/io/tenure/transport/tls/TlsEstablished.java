@@ -8,8 +8,9 @@ import java.util.Optional;
  * The event that ends the handshake of an accepted connection. It comes before the first decrypted bytes.
  *
  * @param certificate the client's verified certificate; empty if it has shown none
+ * @param hasDefaultUser whether {@code security.etcdUser} applies to that certificate
  */
-public record TlsEstablished(Optional<X509Certificate> certificate) {
+public record TlsEstablished(Optional<X509Certificate> certificate, boolean hasDefaultUser) {
     public Optional<CertificateName> name() {
         return certificate.flatMap(CertificateName::of);
     }

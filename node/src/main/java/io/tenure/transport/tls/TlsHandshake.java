@@ -180,7 +180,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         if (isDialing) {
             next.fireChannelActive();
         } else {
-            next.fireUserEventTriggered(new TlsEstablished(session.certificate()));
+            next.fireUserEventTriggered(session.peer());
         }
         ByteBuf early = Unpooled.buffer(0).writeBytes(session.rest()).writeBytes(unread, 0, unread.readableBytes());
         if (early.isReadable()) {

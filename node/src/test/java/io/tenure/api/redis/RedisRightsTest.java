@@ -374,7 +374,7 @@ final class RedisRightsTest {
         secured.addUser("publisher", "news/");
         NodeTls tls = new NodeTls(
                 new NodeKeys.Source(secured.cluster().nodeFiles(), SecuredCluster.REALM, List.of("127.0.0.1")),
-                new NodeTls.Rules(false, true, false),
+                new NodeTls.Rules(false, true),
                 TlsProvider.JDK,
                 null);
         ExecutorService handshakes = Executors.newCachedThreadPool();

@@ -148,7 +148,7 @@ final class RestoreInputsTest {
         assertThat(printed).contains("etcd had authentication on", "--without-users");
         assertThat(tenure("restore", "--without-users", "--conf", open, whole.toString()))
                 .isZero();
-        assertThat(printed).contains("with 4 keys");
+        assertThat(printed).contains("with 4 keys").doesNotContain("etcdUser");
     }
 
     @Test

@@ -128,6 +128,20 @@ final class SecuritySettingsTest {
     }
 
     @Test
+    void checkReadsTheRevocationLists() throws Exception {
+        Files.writeString(folder.resolve("revoked.crl"), certificates.revoke(node));
+
+        assertSettingsRefused("security: {" + FILES + ", crl: revoked.crl}", "the node's certificate is revoked");
+        assertSettingsRefused("security: {" + FILES + ", crl: absent.crl}", "absent.crl does not exist");
+    }
+
+    @Test
+    void theDefaultUserNeedsEtcdsCaAndAPossibleName() throws IOException {
+        assertSettingsRefused("security: {" + FILES + ", etcdUser: etcd}", "also set security.etcdCa");
+        assertSettingsRefused("security: {" + FILES + ", etcdUser: default}", "is reserved");
+    }
+
+    @Test
     void theNodesOwnCaMustBeValidWhateverElseTheCaFileHas() throws IOException {
         Instant now = Instant.now();
         String valid = Files.readString(node.ca());

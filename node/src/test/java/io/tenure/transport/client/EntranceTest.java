@@ -159,7 +159,7 @@ final class EntranceTest {
     void aSecuredPortCountsBothSocketsOfATunnelAgainstSilentConnections(@TempDir Path folder) throws Exception {
         NodeKeys.Source keys =
                 new NodeKeys.Source(new TestCertificates(folder, "test").node(), "test", List.of("127.0.0.1"));
-        NodeTls tls = new NodeTls(keys, new NodeTls.Rules(true, true, false), TlsProvider.JDK, null);
+        NodeTls tls = new NodeTls(keys, new NodeTls.Rules(true, true), TlsProvider.JDK, null);
         open(network.with(Optional.of(tls)), 2, 1);
         tunnel(hello());
         int socketsMax = new ConnectionPlaces(2).placesMax() + ClientServerLimits.REFUSALS_MAX;

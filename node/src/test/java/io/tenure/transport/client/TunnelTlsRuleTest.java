@@ -32,7 +32,7 @@ final class TunnelTlsRuleTest {
     void open(@TempDir Path folder) throws Exception {
         certificates = new TestCertificates(folder, "test");
         NodeKeys.Source keys = new NodeKeys.Source(certificates.node(), "test", List.of("127.0.0.1"));
-        NodeTls tls = new NodeTls(keys, new NodeTls.Rules(true, true, false), TlsProvider.JDK, null);
+        NodeTls tls = new NodeTls(keys, new NodeTls.Rules(true, true), TlsProvider.JDK, null);
         handshakes.execute(tls::serveClientHandshakes);
         entrance = new SteppedEntrance(Optional.of(tls));
     }

@@ -21,7 +21,7 @@ final class TlsHandshakeTest {
         engine.setUseClientMode(false);
         List<Object> waits = new ArrayList<>();
         EmbeddedChannel channel = new EmbeddedChannel(
-                new TlsHandshake(new HandshakeSteps(hello -> engine, chain -> {}), Runnable::run, false),
+                new TlsHandshake(new HandshakeSteps(hello -> engine, chain -> false), Runnable::run, false),
                 new ChannelInboundHandlerAdapter() {
                     @Override
                     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {

@@ -5,7 +5,9 @@ import com.google.protobuf.Message;
 import io.tenure.protocol.Limits;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
+import io.tenure.security.DefaultUser;
 import io.tenure.security.Identity;
+import java.util.Optional;
 
 /**
  * One call of a client, which its transport implements. A call is over once it has ended or was canceled, and all its
@@ -37,6 +39,11 @@ public interface Call {
 
     /** The caller. Until {@link #logIn}, it has the identity of its connection. */
     Caller caller();
+
+    /** The rule that replaces the identity of the connection, if its certificate has a default user. */
+    default Optional<DefaultUser> defaultUser() {
+        return Optional.empty();
+    }
 
     /** The token that the client has sent with this call, or null. */
     String token();

@@ -7,7 +7,9 @@ import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
+import io.tenure.security.DefaultUser;
 import io.tenure.security.Identity;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -183,6 +185,11 @@ public abstract class ServerCall implements Call {
     @Override
     public final Caller caller() {
         return caller;
+    }
+
+    @Override
+    public final Optional<DefaultUser> defaultUser() {
+        return connection.login().defaultUser();
     }
 
     @Override

@@ -14,7 +14,9 @@ import io.tenure.api.etcd.state.LocalNode;
 import io.tenure.api.etcd.state.Waiter;
 import io.tenure.protocol.tls.Tokens;
 import io.tenure.security.Caller;
+import io.tenure.security.DefaultUser;
 import io.tenure.security.Identity;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Finds the caller of each call before its request is read, and serves Authenticate. A password is a user's token. */
@@ -39,7 +41,7 @@ final class Logins {
         if (identity != null) {
             return serve(method, call, identity);
         }
-        Identity connection = call.caller().identity();
+        Identity connection = callerWithoutToken(call).identity();
         // Patroni lists the members before it logs in.
         boolean needsNoLogin = method == EtcdMethod.AUTHENTICATE || method == EtcdMethod.MEMBER_LIST;
         if (needsNoLogin && connection.usesTls()) {
@@ -56,12 +58,19 @@ final class Logins {
 
     /** Returns null unless the call proves an identity that this node knows. */
     private Identity identityOf(Call call) {
-        Identity connection = call.caller().identity();
         String token = tokenOf(call);
         if (token == null) {
-            return rights.allow(call.caller(), Rights.IDENTITY) ? connection : null;
+            Caller caller = callerWithoutToken(call);
+            return rights.allow(caller, Rights.IDENTITY) ? caller.identity() : null;
         }
-        return connection.usesTls() ? node.access().identityOf(token) : null;
+        return call.caller().identity().usesTls() ? node.access().identityOf(token) : null;
+    }
+
+    private Caller callerWithoutToken(Call call) {
+        Optional<DefaultUser> rule = call.defaultUser();
+        return rule.isEmpty()
+                ? call.caller()
+                : call.caller().as(rule.get().identityAmong(node.access().users()));
     }
 
     /** Without TLS, a token that is not meant for Tenure is ignored, as etcd does with its authentication off. */
@@ -82,9 +91,18 @@ final class Logins {
             node.access().authenticate(caller, null, tokenOf(call));
             return caller.identity().usesTls() ? EtcdException.invalidToken() : tokenWithoutTls();
         }
-        rights.check(caller, method, Rights.IDENTITY);
+        Caller certified = callerWithoutToken(call);
+        rights.check(certified, method, Rights.IDENTITY);
         call.onRefusedAsAnonymous();
-        return switch (caller.identity().kind()) {
+        String user = certified.identity().user();
+        if (call.defaultUser().filter(rule -> rule.name().equals(user)).isPresent()) {
+            // "etcdctl endpoint health" would take "permission denied" for healthy, although no client is served.
+            return new EtcdException(
+                    StatusCode.FAILED_PRECONDITION,
+                    "security.etcdUser names the user " + user + ", which does not exist; create it with \"kv user add "
+                            + user + " --no-token\" and its rights");
+        }
+        return switch (certified.identity().kind()) {
             case NEEDS_TLS -> needsTls("this node requires TLS; use an https:// endpoint");
             case NOBODY -> EtcdException.invalid("user name is empty");
             default -> EtcdException.denied();

@@ -97,7 +97,7 @@ final class MoveBySnapshotTest {
         long revision = expected.getHeader().getRevision();
         String skips = "--skip-hash-check=" + file.endsWith("member/snap/db");
         assertThat(TenureRun.succeed("restore", skips, "--conf", settings.toString(), file.toString()))
-                .contains("up to revision " + revision + ",");
+                .contains("up to revision " + revision + ",", "etcdUser: etcd", "kv user add etcd --admin --no-token");
         try (ClusterWithPorts cluster = new ClusterWithPorts("moved", dataDir, 1)) {
             cluster.setEtcdPorts(id -> true, "");
             cluster.startAll();
