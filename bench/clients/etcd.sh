@@ -17,8 +17,8 @@
 #   kubernetes   kube-apiserver 1.25 and 1.34 write and watch, with TLS and few rights, while the leader is killed
 #   seaweedfs, vault
 #                That program stores and reads data while the leader is killed
-#   moving       Patroni and kube-apiserver move from a secured etcd by snapshot, as docs/moving.md says
-#   mirror       That page's steps with make-mirror and kv import, in both directions
+#   moving       Patroni and kube-apiserver move from a secured etcd by snapshot and back, as docs/moving.md says
+#   mirror       That page's steps with make-mirror, in both directions, and with kv import
 #
 # Each node gets a network namespace, so the script needs Linux, and root or user namespaces. It also needs
 # client/target/kv.jar, and Debian's iproute2, etcd-client, python3-etcd3 and golang-etcd-server-dev. Maven and npm
@@ -121,7 +121,7 @@ if runs kubernetes moving; then require openssl; provide_package kubernetes-serv
 if runs kubernetes; then provide_package kubernetes-server 1.34.3; fi
 if runs seaweedfs; then provide_package seaweedfs 4.18; fi
 if runs vault; then provide_package vault 2.0.1; fi
-if runs moving mirror; then provide_etcd; require etcd; fi
+if runs moving mirror; then provide_etcd; require etcd etcdutl; fi
 if runs patroni moving mirror; then require patroni patronictl psql ss; fi
 if runs stall patroni; then require mkfs.ext4 fsfreeze; fi
 if runs stall patroni moving mirror && [ "$EUID" -ne 0 ]; then

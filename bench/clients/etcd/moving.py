@@ -1,4 +1,4 @@
-"""Moves Patroni and kube-apiserver from a secured etcd by snapshot, as docs/moving.md says.
+"""Moves Patroni and kube-apiserver from a secured etcd by snapshot, and back, as docs/moving.md says.
 
 The node gets etcd's address and certificate, so the clients change nothing but a password.
 """
@@ -8,9 +8,9 @@ import re
 import shutil
 import signal
 import subprocess
-import time
 from pathlib import Path
 from textwrap import dedent
+from typing import Any
 
 import kubernetes
 from cluster import SERVER, Program, installed, run, wait_until
@@ -37,16 +37,17 @@ def issue_old_certificates() -> None:
     issue("kube", f"/O=system:masters/CN={KUBE}", "extendedKeyUsage=clientAuth")
     issue("patroni", "/O=patroni", "extendedKeyUsage=clientAuth")  # etcd's JSON gateway refuses a common name.
     shutil.chown("etcd/patroni.key", "postgres")
-    os.environ.update(ETCDCTL_CACERT="etcd/ca.crt", ETCDCTL_CERT="etcd/root.crt", ETCDCTL_KEY="etcd/root.key")
 
 
 def await_server() -> None:
     wait_until("the port serves", lambda: subprocess.run([*ETCDCTL, "get", "any"], capture_output=True).returncode == 0)
 
 
-def start_etcd() -> Program:
-    etcd = Program("etcd", [
-        "etcd", "--listen-client-urls=" + URLS[0], "--advertise-client-urls=" + URLS[0], "--client-cert-auth",
+def start_etcd(directory: str) -> Program:
+    os.environ.update(ETCDCTL_CACERT="etcd/ca.crt", ETCDCTL_CERT="etcd/root.crt", ETCDCTL_KEY="etcd/root.key")
+    etcd = Program(directory, [
+        "etcd", "--data-dir=" + directory,
+        "--listen-client-urls=" + URLS[0], "--advertise-client-urls=" + URLS[0], "--client-cert-auth",
         "--trusted-ca-file=etcd/ca.crt", "--cert-file=etcd/server.crt", "--key-file=etcd/server.key"])
     await_server()
     for command in [
@@ -80,20 +81,34 @@ def prepare_node() -> None:
     Path("tenure.yaml").write_text(settings.replace("db0", HOST))
 
 
-def replace(etcd: Program) -> list[str]:
-    """Returns what the restore has printed."""
-    before = keys(URLS, "/")
-    restored = type_in(block_with("snapshot save"), FROM=URLS[0])
-    etcd.stop()
-    Program("node", [*SERVER, "--conf", "tenure.yaml"])
-    os.environ.update(ETCDCTL_CERT="certs/root.pem", ETCDCTL_KEY="certs/root.key")
-    await_server()
+def require_kept(before: dict[str, Any]) -> None:
     after = keys(URLS, "/")
     lasting = {key: each for key, each in before.items() if "lease" not in each}
     assert lasting.items() <= after.items() <= before.items(), "keys have changed"
-    assert "/service/db/leader" in after, "the leader has lost its key"
+    assert "lease" in after["/service/db/leader"], "the leader has lost its lease"
     print(f"ok {len(after)} keys kept their values, revisions and leases")
-    return restored
+
+
+def replace(etcd: Program) -> tuple[Program, list[str]]:
+    """Returns the node, and what the restore has printed."""
+    before = keys(URLS, "/")
+    restored = type_in(block_with("snapshot save"), FROM=URLS[0])
+    etcd.stop()
+    node = Program("node", [*SERVER, "--conf", "tenure.yaml"])
+    os.environ.update(ETCDCTL_CERT="certs/root.pem", ETCDCTL_KEY="certs/root.key")
+    await_server()
+    require_kept(before)
+    return node, restored
+
+
+def go_back(node: Program) -> None:
+    before = keys(URLS, "/")
+    converted = type_in(block_with("TENURE_CERT").replace("db0", HOST) + block_with("tenure to-etcd"))
+    assert f"  the users {KUBE}, patroni" in "\n".join(converted), converted
+    node.stop()
+    type_in(block_with("etcdutl snapshot restore"))
+    start_etcd("back.etcd")
+    require_kept(before)
 
 
 def create_users(restored: list[str]) -> str:
@@ -104,29 +119,45 @@ def create_users(restored: list[str]) -> str:
     return next(str(token) for command, token in by_command if "patroni" in command)
 
 
-def check() -> None:
-    issue_old_certificates()
-    etcd = start_etcd()
-    api_server = start_kube_apiserver()
-    for number in range(20):
-        kubernetes.create(f"map-{number}")
+def stop_clients(database: Database, api_server: Program) -> list[tuple[int, str]]:
+    """Returns the objects of kube-apiserver."""
     maps = config_maps()
-    database = Database(ADDRESSES, patroni_login("old"))
-    prepare_node()
-
     type_in(block_with("patronictl pause"))
-    began = time.monotonic()
     database.stop_patroni()
     api_server.stop(signal.SIGKILL)
-    password = create_users(replace(etcd))
+    return maps
+
+
+def start_clients(database: Database, password: str, maps: list[tuple[int, str]], store: str) -> Program:
+    """Returns kube-apiserver."""
     database.start(ADDRESSES, patroni_login(password))
     type_in(block_with("patronictl resume"))
     database.require_no_failover(keys(URLS, "/service/"))
-    print(f"ok Patroni moved in {time.monotonic() - began:.0f} s with its old certificate, and one SQL session wrote"
-          " throughout")
+    print(f"ok Patroni moved to {store} with its old certificate, and one SQL session wrote throughout")
 
-    start_kube_apiserver()
-    assert config_maps() == maps and len(maps) == 20, maps
-    kubernetes.create("later")
-    assert config_maps()[-1][1] == "later", "the resourceVersion has fallen"
-    print(f"ok kube-apiserver logged in with its old certificate, and {len(maps)} objects kept their resourceVersion")
+    api_server = start_kube_apiserver()
+    assert config_maps() == maps and len(maps) >= 20, maps
+    later = "in-" + store.lower()
+    kubernetes.create(later)
+    assert config_maps()[-1][1] == later, "the resourceVersion has fallen"
+    print(f"ok kube-apiserver moved to {store} with its old certificate, and {len(maps)} objects kept their"
+          " resourceVersion")
+    return api_server
+
+
+def check() -> None:
+    issue_old_certificates()
+    etcd = start_etcd("first.etcd")
+    api_server = start_kube_apiserver()
+    for number in range(20):
+        kubernetes.create(f"map-{number}")
+    database = Database(ADDRESSES, patroni_login("old"))
+    prepare_node()
+
+    maps = stop_clients(database, api_server)
+    node, restored = replace(etcd)
+    api_server = start_clients(database, create_users(restored), maps, "Tenure")
+
+    maps = stop_clients(database, api_server)
+    go_back(node)
+    start_clients(database, "old", maps, "etcd")
