@@ -14,8 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What users see of two real nodes that are 12 ms apart, and choose their timing. */
 @Tag("full")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ChosenTimingTest {
     private static LoopbackProxy peers;
     private static LoopbackProxy clients;
@@ -52,7 +56,9 @@ final class ChosenTimingTest {
         peers.close();
     }
 
+    /** It runs before any node restarts, because only the node that has chosen remembers it. */
     @Test
+    @Order(1)
     void theStatusAndTheOverviewShowTheChoice() {
         Await.until("the text", () -> kv("status"), text -> text.contains("\ntiming: geo, chosen by the distances"));
         Await.until(
