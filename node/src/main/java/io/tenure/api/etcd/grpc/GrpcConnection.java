@@ -24,9 +24,11 @@ import io.tenure.api.etcd.connection.BadCallException;
 import io.tenure.api.etcd.connection.EtcdConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -68,6 +70,8 @@ public final class GrpcConnection extends Http2ConnectionHandler {
 
     /** The calls that wait until the connection as a whole is writable, in their order. */
     private final Set<Http2Call> awaitingRoom = new LinkedHashSet<>();
+
+    private final Queue<StreamOutput> gathering = new ArrayDeque<>(2);
 
     /** The calls whose next requests wait for a turn. The connection has one place in the queue of all clients. */
     private final Set<Http2Call> awaitingTurn = new LinkedHashSet<>();
@@ -318,6 +322,10 @@ public final class GrpcConnection extends Http2ConnectionHandler {
         flushSoon();
     }
 
+    void writeBeforeFlush(StreamOutput stream) {
+        gathering.add(stream);
+    }
+
     /** All responses of one pass of the loop share a system call. */
     void flushSoon() {
         if (!isFlushDue) {
@@ -327,6 +335,9 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     private void flushNow() {
+        while (!gathering.isEmpty()) {
+            gathering.remove().writeGathered();
+        }
         isFlushDue = false;
         unflushedBytes = 0;
         flush(context);

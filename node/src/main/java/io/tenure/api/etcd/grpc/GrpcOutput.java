@@ -52,24 +52,23 @@ final class GrpcOutput implements CallOutput {
 
     void sendEncoded(ByteString part, boolean isLast) {
         isAmidMessage = !isLast;
-        ByteBuf data = stream.allocate(part.size());
-        part.asReadOnlyByteBufferList().forEach(data::writeBytes);
-        stream.write(data);
+        part.asReadOnlyByteBufferList().forEach(stream.append(part.size())::writeBytes);
     }
 
     private void write(Message message, int lengthInPrefix) {
         int length = message.getSerializedSize();
-        ByteBuf data = stream.allocate(MessageBuffer.PREFIX_BYTES + length);
+        ByteBuf data = stream.append(MessageBuffer.PREFIX_BYTES + length);
+        int start = data.writerIndex();
         if (lengthInPrefix != NO_PREFIX) {
-            data.writeByte(0).writeInt(lengthInPrefix);
+            data.setByte(start, 0).setInt(start + 1, lengthInPrefix);
+            start += MessageBuffer.PREFIX_BYTES;
         }
         try {
-            message.writeTo(CodedOutputStream.newInstance(data.internalNioBuffer(data.writerIndex(), length)));
+            message.writeTo(CodedOutputStream.newInstance(data.internalNioBuffer(start, length)));
         } catch (IOException e) {
-            data.release();
             throw new UncheckedIOException(e);
         }
-        stream.write(data.writerIndex(data.writerIndex() + length));
+        data.writerIndex(start + length);
     }
 
     /** Ends the call after all that was sent. Half a message cannot be followed by a status, so it is reset then. */

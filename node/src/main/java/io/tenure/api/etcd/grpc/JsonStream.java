@@ -198,9 +198,7 @@ final class JsonStream implements Http2Call, HttpResponder {
                     .add(HttpHeaderNames.CONTENT_TYPE, type));
         }
         int bytes = hasBody ? ByteBufUtil.utf8Bytes(body) : 0;
-        ByteBuf data = frames.allocate(bytes);
-        ByteBufUtil.reserveAndWriteUtf8(data, hasBody ? body : "", bytes);
-        frames.write(data);
+        ByteBufUtil.reserveAndWriteUtf8(frames.append(bytes), hasBody ? body : "", bytes);
     }
 
     @Override

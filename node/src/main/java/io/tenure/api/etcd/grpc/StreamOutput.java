@@ -20,10 +20,16 @@ final class StreamOutput {
     /** What Netty holds for a stream and its last frame, besides the text of the status. */
     private static final int ENDING_BYTES = 768;
 
+    /** The largest buffer that several messages share. */
+    private static final int SHARED_BYTES_MAX = 16 << 10;
+
     private final GrpcConnection connection;
     private final ChannelHandlerContext context;
     private final Http2Stream stream;
     private long unsentBytes;
+
+    /** The data that Netty does not have yet, or null. */
+    private ByteBuf gathered;
 
     /** Is offered room when the stream stops being full. It is null while nobody waits for that. */
     private Http2Call awaitingRoom;
@@ -47,22 +53,40 @@ final class StreamOutput {
         return connection.hasRoomFor(call);
     }
 
-    ByteBuf allocate(int bytes) {
-        return context.alloc().ioBuffer(bytes);
+    /**
+     * Returns a buffer to which the caller appends so many bytes of data. The small messages of one pass share a few
+     * buffers, because a write costs several times as much as encoding a message.
+     */
+    ByteBuf append(int bytes) {
+        if (gathered == null || gathered.writableBytes() < bytes) {
+            int capacity = Math.max(bytes, gathered == null ? 0 : Math.min(2 * gathered.capacity(), SHARED_BYTES_MAX));
+            if (gathered == null) {
+                connection.writeBeforeFlush(this);
+            }
+            writeGathered();
+            gathered = context.alloc().ioBuffer(capacity, capacity);
+            unsentBytes += WRITE_BYTES + capacity;
+            connection.onQueued(WRITE_BYTES + capacity);
+        }
+        return gathered;
     }
 
     void write(Http2Headers headers) {
+        writeGathered();
         connection.encoder().writeHeaders(context, stream.id(), headers, 0, false, context.newPromise());
     }
 
-    void write(ByteBuf data) {
-        long bytes = (long) WRITE_BYTES + data.readableBytes();
-        unsentBytes += bytes;
-        connection
-                .encoder()
-                .writeData(context, stream.id(), data, 0, false, context.newPromise())
-                .addListener(written -> onSent(bytes));
-        connection.onQueued(bytes);
+    /** Passes the appended data to Netty, which releases it even if the stream has been closed. */
+    void writeGathered() {
+        if (gathered != null) {
+            ByteBuf data = gathered;
+            gathered = null;
+            long bytes = (long) WRITE_BYTES + data.capacity();
+            connection
+                    .encoder()
+                    .writeData(context, stream.id(), data, 0, false, context.newPromise())
+                    .addListener(written -> onSent(bytes));
+        }
     }
 
     private void onSent(long bytes) {
@@ -75,12 +99,14 @@ final class StreamOutput {
     }
 
     void end(Http2Headers last) {
+        writeGathered();
         onEnded(
                 connection.encoder().writeHeaders(context, stream.id(), last, 0, true, context.newPromise()),
                 last.get(GrpcHeaders.MESSAGE, "").length());
     }
 
     void end() {
+        writeGathered();
         onEnded(
                 connection
                         .encoder()
@@ -102,6 +128,7 @@ final class StreamOutput {
 
     /** Drops what is unsent, unless the stream is closed. */
     void reset(Http2Error error) {
+        writeGathered();
         if (stream.state() != Http2Stream.State.CLOSED && context.channel().isActive()) {
             connection.resetStream(context, stream.id(), error.code(), context.newPromise());
             connection.flushSoon();
