@@ -1,7 +1,9 @@
 package io.tenure.protocol;
 
 import com.google.protobuf.ByteString;
+import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.stream.IntStream;
 
 /**
  * How an etcd lease is stored: as one of the {@link HiddenKeys}, whose TTL is that of the lease. Its value is the
@@ -20,7 +22,9 @@ public final class LeaseKeys {
     public static final long TTL_MILLIS_MAX = 9_000_000_000_000L;
 
     private static final int HEX_DIGITS = 16;
-    private static final String DIGITS = "0123456789abcdef";
+    private static final byte[] PREFIX_BYTES = PREFIX.toByteArray();
+    private static final int[] DIGIT_VALUES =
+            IntStream.range(0, 256).map("0123456789abcdef"::indexOf).toArray();
 
     private LeaseKeys() {}
 
@@ -31,12 +35,19 @@ public final class LeaseKeys {
 
     /** Returns the ID of the lease that has this key, or 0 for any other key. */
     public static long idOf(ByteString key) {
-        if (key.size() != PREFIX.size() + HEX_DIGITS || !key.startsWith(PREFIX)) {
+        return key.size() == PREFIX.size() + HEX_DIGITS ? idOf(key.toByteArray(), 0, key.size()) : 0;
+    }
+
+    /** Like {@link #idOf(ByteString)}, for a key between two offsets of an array. */
+    public static long idOf(byte[] bytes, int from, int to) {
+        int digitsStart = from + PREFIX_BYTES.length;
+        if (to != digitsStart + HEX_DIGITS
+                || !Arrays.equals(bytes, from, digitsStart, PREFIX_BYTES, 0, PREFIX_BYTES.length)) {
             return 0;
         }
         long id = 0;
-        for (int at = PREFIX.size(); at < key.size(); at++) {
-            int digit = DIGITS.indexOf(key.byteAt(at));
+        for (int at = digitsStart; at < to; at++) {
+            int digit = DIGIT_VALUES[bytes[at] & 0xff];
             if (digit < 0) {
                 return 0;
             }

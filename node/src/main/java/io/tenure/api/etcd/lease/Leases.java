@@ -246,10 +246,12 @@ public final class Leases {
                 List<byte[]> page = reader.next(RangeReader.PAGE_KEYS, budget);
                 if (page != null) {
                     exchange.hold((long) page.size() * Records.OVERHEAD_BYTES);
-                    page.stream()
-                            .filter(lease -> View.ttlMillisOf(lease) > 0 && mayInspect(caller, lease))
-                            .forEach(lease ->
-                                    response.addLeases(LeaseId.newBuilder().setID(LeaseKeys.idOf(Records.key(lease)))));
+                    for (byte[] lease : page) {
+                        if (View.ttlMillisOf(lease) > 0 && mayInspect(caller, lease)) {
+                            long id = LeaseKeys.idOf(lease, KeyValue.keyStart(), KeyValue.valueStart(lease));
+                            response.addLeases(LeaseId.newBuilder().setID(id));
+                        }
+                    }
                 }
                 return page == null;
             };
