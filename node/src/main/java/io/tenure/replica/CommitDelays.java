@@ -8,7 +8,8 @@ import io.tenure.stage.Stage;
  * at once, and afterwards for many times as long as the write was late, so that full speed delays few writes.
  *
  * <p>The usual time is one within which about nine in ten writes end. It does not rise while work runs at full speed,
- * or the harm would soon count as usual.
+ * or the harm would soon count as usual. Nor does it fall then, except after much quicker writes. Otherwise it would
+ * sink to the time of the quickest write, and most others would count as late.
  */
 final class CommitDelays {
     static final int GIVE_WAY_FACTOR = 50;
@@ -19,6 +20,9 @@ final class CommitDelays {
 
     /** A quicker one lowers it by a ninth of that, so that it settles where one write in ten is slower. */
     private static final int FALL_DIVISOR = 9 * RISE_DIVISOR;
+
+    /** Beside work at full speed, only a write that is this many times as quick lowers it. */
+    private static final int MUCH_QUICKER_FACTOR = 4;
 
     /** A step at full speed is taken to affect writes for this long. */
     private static final long AFTERMATH_NANOS = 100_000_000;
@@ -51,11 +55,12 @@ final class CommitDelays {
             givesWayUntilNanos = Math.min(Math.max(now, givesWayUntilNanos) + addedNanos, now + GIVE_WAY_NANOS_MAX);
         }
         long tookNanos = now - sinceNanos;
+        boolean isDisturbed = sinceNanos <= disturbedUntilNanos;
         if (usualNanos == 0) {
             usualNanos = tookNanos;
-        } else if (tookNanos < usualNanos) {
+        } else if (tookNanos < (isDisturbed ? usualNanos / MUCH_QUICKER_FACTOR : usualNanos)) {
             usualNanos -= usualNanos / FALL_DIVISOR;
-        } else if (sinceNanos > disturbedUntilNanos) {
+        } else if (!isDisturbed) {
             usualNanos += Math.ceilDiv(usualNanos, RISE_DIVISOR);
         }
         timedIndex = 0;

@@ -2,6 +2,7 @@ package io.tenure.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,31 @@ final class CommitDelaysTest {
         assertThat(commit(20, 10 * MILLI)).isZero();
         commit(200, 10 * MILLI);
         assertThat(commit(50, 10 * MILLI)).isEqualTo(50);
+    }
+
+    @Test
+    void commitsThatVaryByThemselvesLeaveWorkMostlyAtFullSpeed() {
+        Random random = new Random(1);
+        int atFullSpeed = 0;
+        for (int i = 0; i < 2_000; i++) {
+            delays.endTurn(now, index + 1, index);
+            now += (long) (4 * MILLI * Math.exp(random.nextGaussian() / 2));
+            index++;
+            delays.endTurn(now, index, index);
+            for (int step = 0; step < 10; step++) {
+                now += 10 * MILLI;
+                // The work begins after the first thousand writes.
+                atFullSpeed += i >= 1_000 && !delays.mustGiveWay(now) ? 1 : 0;
+            }
+        }
+        assertThat(atFullSpeed).isGreaterThan(9_000);
+    }
+
+    @Test
+    void aSlowTimeBeforeTheWorkIsForgotten() {
+        commit(10, 100 * MILLI);
+        commit(1_000, MILLI);
+        assertThat(commit(1, 10 * MILLI)).isZero();
     }
 
     @Test
