@@ -67,11 +67,21 @@ public final class BlockingLink implements AutoCloseable {
 
     /** Sends a request and returns its response, whatever the outcome. After an exception, the link is unusable. */
     public ClientReply call(ClientRequest.Builder request) throws IOException {
+        send(request);
+        return receive();
+    }
+
+    /** Sends a request without waiting. Call {@link #receive} before the next one. */
+    public void send(ClientRequest.Builder request) {
         ClientRequest numbered = request.setId(++lastId).build();
         loop.execute(() -> {
             link.send(numbered);
             link.flush();
         });
+    }
+
+    /** Waits for the reply to the last request. */
+    public ClientReply receive() throws IOException {
         return await(ClientReply.class);
     }
 

@@ -105,13 +105,16 @@ public final class Backup {
         BackupReply part = awaitFirstPart(link, leastIndex);
         BackupRequest.Builder request = BackupRequest.newBuilder().setDownload(part.getDownload());
         while (true) {
-            output.append(part.getData());
             request.setOffset(request.getOffset() + part.getData().size());
             if (request.getOffset() >= part.getTotalBytes()) {
+                output.append(part.getData());
                 return;
             }
+            // The node prepares the next part while this one is written.
+            link.send(ClientRequest.newBuilder().setBackup(request));
+            output.append(part.getData());
             progress.showBytes("received", request.getOffset(), part.getTotalBytes());
-            part = call(link, request);
+            part = partIn(link.receive());
         }
     }
 
@@ -120,7 +123,8 @@ public final class Backup {
         long grownNanos = beginNanos;
         long writtenBytes = 0;
         while (true) {
-            BackupReply part = call(link, BackupRequest.newBuilder().setLeastIndex(leastIndex));
+            BackupReply part = partIn(link.call(ClientRequest.newBuilder()
+                    .setBackup(BackupRequest.newBuilder().setLeastIndex(leastIndex))));
             if (part.getDownload() != 0) {
                 return part;
             }
@@ -139,8 +143,7 @@ public final class Backup {
         }
     }
 
-    private static BackupReply call(BlockingLink link, BackupRequest.Builder request) throws IOException {
-        ClientReply reply = link.call(ClientRequest.newBuilder().setBackup(request));
+    private static BackupReply partIn(ClientReply reply) throws IOException {
         if (reply.getOutcome() == Outcome.DENIED) {
             throw new Denied("denied: " + reply.getReason());
         }

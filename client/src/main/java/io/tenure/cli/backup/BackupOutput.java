@@ -28,10 +28,13 @@ import java.util.function.Function;
 public final class BackupOutput implements BackupTarget {
 
     /**
-     * The backup is synced after this many bytes, because one large fsync at the end would stall a node on the same
-     * disk.
+     * The backup is synced in pieces, because one large fsync at the end would stall a node on the same disk. They grow
+     * between these sizes while their fsyncs are quick.
      */
-    private static final int UNSYNCED_BYTES_MAX = 256 << 10;
+    private static final int PIECE_BYTES_MIN = 256 << 10;
+
+    private static final int PIECE_BYTES_MAX = 4 << 20;
+    private static final long QUICK_SYNC_NANOS = 5_000_000;
 
     static final String TEMPORARY_PREFIX = ".tenure-backup-";
 
@@ -42,6 +45,7 @@ public final class BackupOutput implements BackupTarget {
     private final FileChannel file;
     private long headerBytes;
     private long unsyncedBytes;
+    private int pieceBytes = PIECE_BYTES_MIN;
 
     /** Null until the download begins. */
     private Path target;
@@ -104,8 +108,11 @@ public final class BackupOutput implements BackupTarget {
             while (bytes.hasRemaining()) {
                 unsyncedBytes += file.write(bytes);
             }
-            if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
+            if (unsyncedBytes >= pieceBytes) {
+                long startNanos = System.nanoTime();
                 file.force(false);
+                boolean wasQuick = System.nanoTime() - startNanos < QUICK_SYNC_NANOS;
+                pieceBytes = Math.clamp(wasQuick ? 2 * pieceBytes : pieceBytes / 2, PIECE_BYTES_MIN, PIECE_BYTES_MAX);
                 unsyncedBytes = 0;
             }
         } catch (IOException e) {
