@@ -2,7 +2,7 @@
 # A class data sharing (CDS) archive lets the JVM map classes instead of loading and verifying them at each start. The
 # launchers source this file, and create their archives on first use in the user's cache directory.
 # create-class-archive.sh creates an archive at installation instead. Both programs also work without one.
-# Only create-class-archive.sh --aot trains an AOT cache, which also tells the JIT compilers what to compile first.
+# Only create-class-archive.sh trains an AOT cache, which also tells the JIT compilers what to compile first.
 
 # ---------------------------------------------------------------------------------------------- kv
 

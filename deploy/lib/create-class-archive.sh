@@ -1,7 +1,8 @@
 #!/bin/sh
 # Creates the node's class data archive next to node.jar, for all users. It halves the CPU time of a start. Run this
 # script after you install Tenure or update Java, with the JAVA_HOME that the node uses. A node also works without it.
-# With --aot, it also trains an AOT cache. That needs about a minute and 600 MiB of free memory.
+# It also trains an AOT cache, with which a node reaches its full speed sooner. That needs a minute and 600 MiB, so
+# it is skipped if a node is running or memory is short, and its failure is only reported. --aot insists on it.
 # With the argument kv, it creates the archive of kv instead, for users who have no home directory to keep their own.
 set -euf
 home="$(CDPATH="" cd -P "$(dirname "$0")/.." && pwd)"
@@ -39,15 +40,39 @@ create_for_node() {
   create dump_node_archive "$no_archive"
 }
 
+# Prints why an installation should not train the AOT cache now, or nothing.
+print_obstacle() (
+  set +f
+  available_kib="$(sed -n 's/^MemAvailable: *\([0-9]*\) kB$/\1/p' /proc/meminfo 2> /dev/null || true)"
+  limit_bytes="$(grep -Ehsx -m 1 '[0-9]{1,18}' /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes || true)"
+  if [ -z "$available_kib" ]; then
+    echo "the free memory is unknown"
+  elif grep -qsz '/node[-0-9a-f]*[.]jar$\|^node[.]jar$' /proc/[0-9]*/cmdline; then
+    echo "a node is running"
+  elif [ "$available_kib" -lt 1048576 ] || [ "${limit_bytes:-1073741824}" -lt 1073741824 ]; then
+    echo "less than 1 GiB of memory is available"
+  fi
+)
+
+train() {
+  [ -f "$class_archive" ] || echo "Training the node's AOT cache. This takes about a minute." >&2
+  create dump_aot_cache "no AOT cache was created, so nodes use the class data archive"
+}
+
 no_archive="no class data archive was created, so each start takes longer"
 find_java
 case "$*" in
-  '') create_for_node ;;
-  --aot)
+  '' | --aot)
     create_for_node # A node whose options rule out the cache uses this archive.
     class_archive="${class_archive%.jsa}.aot"
-    [ -f "$class_archive" ] || echo "Training the node's AOT cache. This takes about a minute." >&2
-    create dump_aot_cache "no AOT cache was created, so nodes use the class data archive"
+    obstacle="$(print_obstacle)"
+    if [ "$*" = --aot ] || [ -f "$class_archive" ]; then
+      train
+    elif [ -n "$obstacle" ]; then
+      echo "The AOT cache was not trained, because $obstacle. To train it at a better time, run: sh $home/lib/create-class-archive.sh --aot" >&2
+    else
+      (train) || true
+    fi
     ;;
   kv)
     find_files client kv.jar
@@ -56,5 +81,5 @@ case "$*" in
     (umask 022 && mkdir -p "${class_archive%/*}")
     create dump_class_archive "$no_archive"
     ;;
-  *) fail "expected no argument to create the class data archive of the node in $home, --aot to also train its AOT cache, or kv to create the archive of kv" ;;
+  *) fail "expected no argument to create the class data archive and the AOT cache of the node in $home, --aot to train that cache even on a busy host, or kv to create the archive of kv" ;;
 esac

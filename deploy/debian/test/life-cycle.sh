@@ -15,7 +15,7 @@ not() { ! "$@"; }
 apt() { DEBIAN_FRONTEND=noninteractive apt-get -q -y -o Dpkg::Use-Pty=0 --no-install-recommends "$@"; }
 node_pid() { cat /run/systemd/system/tenure@0.pid; }
 runs_java() { grep -qsx java /proc/[0-9]*/comm; }
-maps_archive() { grep -q "$lib/node-[0-9]*.jsa\$" "/proc/$(node_pid)/maps"; }
+maps_archive() { grep -Eq "$lib/node-[0-9]*.(jsa|aot)\$" "/proc/$(node_pid)/maps"; }
 checksums() { find -L "$@" -type f -exec cksum {} + | sort; }
 start_node() { systemctl start tenure@0 && kv --timeout 2m health; }
 

@@ -25,7 +25,7 @@ final class LauncherTest {
             #!/bin/sh
             case "$*" in
               -version) echo "openjdk version \\"$version\\"" >&2 ;;
-              *AOTMode=record*) echo "$*" > profiles ;;
+              *AOTMode=record*) [ -z "$training_fails" ] && echo "$*" > profiles ;;
               *AOTMode=create*) echo dump >> "$JAVA_HOME/dumps"; { cat profiles; echo "$*"; } > new.jsa ;;
               *TrainingRun | *tenure.training*)
                 if [ -n "$is_slow" ]; then echo $$ > "$JAVA_HOME/job"; exec /bin/sleep 300; fi
@@ -57,6 +57,10 @@ final class LauncherTest {
                 chmod +x jdk/bin/java; touch jdk/dumps
                 mkdir -p app/conf; cp -R "$repo/deploy/bin" "$repo/deploy/lib" app; cp "$repo/deploy/jvm.options" app/conf
                 touch app/lib/node.jar app/lib/kv.jar
+                # The script sees an idle host with enough memory, whatever else runs on this one.
+                mkdir -p proc/1 cgroup; echo 'MemAvailable:   2000000 kB' > proc/meminfo; echo init > proc/1/cmdline
+                sed 's,/proc/,"$home"/../proc/,; s,/sys/fs/,"$home"/../,g' "$repo/deploy/lib/create-class-archive.sh" \\
+                  > app/lib/create-class-archive.sh
                 """)).isEqualTo(new Shell(0, ""));
     }
 
@@ -72,7 +76,7 @@ final class LauncherTest {
                 "cp app/bin/kv jdk; jdk/kv | Link to bin/kv in the unpacked archive instead of copying it",
                 "rm app/lib/kv.jar; app/bin/kv | lib/kv.jar is missing",
                 "rm app/conf/jvm.options; app/bin/tenure | cannot read the JVM options in",
-                "sh app/lib/create-class-archive.sh aot | --aot to also train its AOT cache",
+                "sh app/lib/create-class-archive.sh aot | --aot to train that cache even on a busy host",
                 "TENURE_NODES_PER_HOST=0 app/bin/tenure | TENURE_NODES_PER_HOST must be auto or a number from 1 to 99, not '0'"
             })
     void aBrokenInstallationIsExplained(String script, String message) throws Exception {
@@ -214,8 +218,10 @@ final class LauncherTest {
 
     @Test
     void aNodeUsesTheInstalledCdsArchiveOnlyIfItFits() throws Exception {
-        assertThat(run("echo a > app/lib/node.jar; for i in 1 2; do sh app/lib/create-class-archive.sh; done"))
-                .isEqualTo(new Shell(0, ""));
+        assertThat(run("""
+                rm proc/meminfo; echo a > app/lib/node.jar
+                for i in 1 2; do sh app/lib/create-class-archive.sh 2> notice || exit; done
+                """)).isEqualTo(new Shell(0, ""));
         assertThat(run("unset HOME; app/bin/tenure").output()).containsPattern("SharedArchiveFile=[^>]*/app/lib/node-");
         assertThat(run("""
                 version=26 app/bin/tenure
@@ -225,18 +231,31 @@ final class LauncherTest {
         assertThat(dumps()).isOne();
     }
 
-    @Test
-    void anInstallationTrainsNoAotCache() throws Exception {
-        assertThat(run("sh app/lib/create-class-archive.sh; cat app/lib/node-*"))
-                .isEqualTo(new Shell(0, "Kv id: 1\n"));
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "printf 'java\\000-jar\\000/opt/lib/node-1f.jar\\000' > proc/1/cmdline | because a node is running",
+                "echo 'MemAvailable: 900000 kB' > proc/meminfo | because less than 1 GiB of memory is available",
+                "echo 536870912 > cgroup/memory.max | because less than 1 GiB of memory is available",
+                "rm proc/meminfo | because the free memory is unknown",
+                "export training_fails=yes | no AOT cache was created"
+            })
+    void anInstallationSucceedsWithoutAnAotCache(String obstacle, String message) throws Exception {
+        Shell installed = run(obstacle + "; sh app/lib/create-class-archive.sh && ls app/lib");
+        assertThat(installed.output()).contains(message).contains(".jsa").doesNotContain(".aot");
         assertThat(run("app/bin/tenure").output())
                 .containsPattern("<-XX:SharedArchiveFile=[^>]*/app/lib/node-")
                 .doesNotContain("AOTCache");
+        assertThat(run("sh app/lib/create-class-archive.sh --aot; app/bin/tenure")
+                        .output())
+                .contains("AOTCache");
     }
 
     @Test
-    void onRequestANodeGetsAnAotCacheThatAFleetHasTrainedAndThatHasNoMachineCode() throws Exception {
-        assertThat(run("for a in '' --aot --aot ''; do sh app/lib/create-class-archive.sh $a; done"))
+    void anInstalledNodeGetsAnAotCacheThatAFleetHasTrainedAndThatHasNoMachineCode() throws Exception {
+        assertThat(run("for a in '' --aot ''; do sh app/lib/create-class-archive.sh $a; done"))
                 .isEqualTo(new Shell(0, "Training the node's AOT cache. This takes about a minute.\n"));
         assertThat(dumps()).isEqualTo(2);
         assertThat(run("cat app/lib/node-*.aot").output().lines())

@@ -19,6 +19,9 @@ final class TrainingRun {
     /** The size of a {@link TrainingFleet}, which is worth its time only if the JVM saves method profiles. */
     private static final String CLIENTS_PROPERTY = "tenure.training.clients";
 
+    /** With a thousand clients, the code for etcd's calls then runs often enough for the optimizing compiler. */
+    private static final int ETCD_CALLS_PER_CLIENT = 20;
+
     private TrainingRun() {}
 
     /** Returns the exit code. */
@@ -27,8 +30,8 @@ final class TrainingRun {
             try {
                 Main.commandLine(TenureNode::start, words).parseArgs(words);
                 CompilerDirectives.addInBackground();
-                FirstRequests.run();
                 int clients = Integer.getInteger(CLIENTS_PROPERTY, 0);
+                FirstRequests.run(Math.max(1, ETCD_CALLS_PER_CLIENT * clients));
                 if (clients > 0) {
                     TrainingFleet.run(clients);
                 }

@@ -19,9 +19,10 @@ public final class FirstRequests {
     /**
      * Blocks for some seconds, and leaves the nodes' data in the working directory.
      *
+     * @param etcdCalls how often each common call is sent to the etcd port of each node
      * @throws IOException if a request fails
      */
-    public static void run() throws IOException, InterruptedException {
+    public static void run(int etcdCalls) throws IOException, InterruptedException {
         try (TrainingCluster cluster = new TrainingCluster()) {
             cluster.start(2, Path.of("training"), "");
             // One of the two forwards its requests to the other's client port.
@@ -30,7 +31,7 @@ public final class FirstRequests {
                 expect("$5", node.redis(), "GET key\r\n");
                 expect(" 200 ", node.http(), "GET /livez HTTP/1.0\r\n\r\n");
                 awaitOpen(node.etcd());
-                EtcdCalls.send(node.etcd());
+                EtcdCalls.send(node.etcd(), etcdCalls);
             }
         }
     }
