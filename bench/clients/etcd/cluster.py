@@ -145,7 +145,8 @@ class Cluster:
         wait_until("all nodes know a leader", know_a_leader)
 
     def leader(self, asked: int = 0) -> int:
-        return int(wait_until("there is a leader", lambda: (self.status(asked) or {}).get("leader"))) - 1
+        member = int(wait_until("there is a leader", lambda: (self.status(asked) or {}).get("leader")))
+        return int(f"{member:x}"[-4:])
 
     def restart_one_at_a_time(self) -> None:
         for node in NODES:

@@ -105,6 +105,14 @@ class MembersCommandTest {
     }
 
     @Test
+    void theIdsOfEtcdctlNameTheirNodesInHexadecimalAndDecimal() {
+        leaderResponds(number -> done());
+        assertThat(kv("members add e7cd0000 E7CD0012 " + 0xe7cd0010L + " e7cd9999 4"))
+                .isZero();
+        assertThat(requests.getLast().getAddList()).containsExactlyInAnyOrder(0, 12, 10, 9999, 4);
+    }
+
+    @Test
     void aMembershipChangeRetriesWithTheLatestConfigurationAndLeaderAndPrintsWhyItWaits() {
         leaderResponds(number -> switch (number) {
             case 1, 2 -> waiting(7, "node 3 is catching up");
@@ -245,6 +253,9 @@ class MembersCommandTest {
                 "members add h4:7100|'h4:7100' is not a node ID",
                 "members add 3 x|'x' is not a node ID",
                 "members remove 10000|'10000' is not a node ID",
+                "members remove e7cd000a|'e7cd000a' is not a node ID",
+                "members remove 8e9e05c52164694d|'8e9e05c52164694d' is not a node ID",
+                "members replace 1 e7cd0001|node 1 is given twice",
                 "members remove -1|'-1' is not a node ID",
                 "members replace 1 1|node 1 is given twice",
                 "members replace 1 2 3|unexpected argument '3'",

@@ -4,6 +4,7 @@ import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
+import io.tenure.cli.common.NodeIdConverter;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.client.ClientInternals;
 import io.tenure.client.ClientOptions;
@@ -314,6 +315,7 @@ public final class ClusterCommands {
         @Parameters(
                 paramLabel = "NODE",
                 arity = "0..1",
+                converter = NodeIdConverter.class,
                 description = "ID of the new leader (default: the most up-to-date follower).")
         private Integer node;
 

@@ -5,6 +5,7 @@ import io.tenure.cli.common.Answers;
 import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.common.Format;
 import io.tenure.cli.common.Invocation;
+import io.tenure.cli.common.NodeIdConverter;
 import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.client.ClientOptions;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Spec;
         description = {
             "List, add, remove, replace or update the cluster's members.",
             "Without a command, it lists the members as the leader sees them. LAG is the number of log entries that a member lacks."
-                    + " A new node first becomes a learner, when you start it with 'tenure join'."
+                    + " A new node first becomes a learner, when you start it with 'tenure join'.",
+            "The commands also accept the IDs that etcdctl shows, such as e7cd0003 for node 3."
         },
         subcommands = {
             MembersCommand.Add.class,
@@ -135,12 +137,16 @@ public final class MembersCommand extends Subcommand {
             },
             footer = "  kv members add 3 4")
     static final class Add extends Change {
-        @Parameters(paramLabel = "NODE", arity = "1..*", description = "ID of a learner.")
-        private List<String> learners;
+        @Parameters(
+                paramLabel = "NODE",
+                arity = "1..*",
+                converter = NodeIdConverter.class,
+                description = "ID of a learner.")
+        private List<Integer> learners;
 
         @Override
         MemberChange change() {
-            return new MemberChange.AddAndRemove(nodeIds(learners), List.of());
+            return new MemberChange.AddAndRemove(learners, List.of());
         }
     }
 
@@ -152,15 +158,19 @@ public final class MembersCommand extends Subcommand {
             },
             footer = {"  kv members remove 3 4", "  kv members remove 2 --yes"})
     static final class Remove extends Change {
-        @Parameters(paramLabel = "NODE", arity = "1..*", description = "ID of a member.")
-        private List<String> members;
+        @Parameters(
+                paramLabel = "NODE",
+                arity = "1..*",
+                converter = NodeIdConverter.class,
+                description = "ID of a member.")
+        private List<Integer> members;
 
         @Option(names = "--yes", description = YES)
         private boolean isConfirmed;
 
         @Override
         MemberChange change() {
-            return new MemberChange.AddAndRemove(List.of(), nodeIds(members));
+            return new MemberChange.AddAndRemove(List.of(), members);
         }
 
         @Override
@@ -177,18 +187,26 @@ public final class MembersCommand extends Subcommand {
             },
             footer = "  kv members replace 1 3")
     static final class Replace extends Change {
-        @Parameters(index = "0", paramLabel = "OLD", description = "ID of the member to remove.")
-        private String member;
+        @Parameters(
+                index = "0",
+                paramLabel = "OLD",
+                converter = NodeIdConverter.class,
+                description = "ID of the member to remove.")
+        private int member;
 
-        @Parameters(index = "1", paramLabel = "NEW", description = "ID of the learner that becomes a voter.")
-        private String learner;
+        @Parameters(
+                index = "1",
+                paramLabel = "NEW",
+                converter = NodeIdConverter.class,
+                description = "ID of the learner that becomes a voter.")
+        private int learner;
 
         @Option(names = "--yes", description = YES)
         private boolean isConfirmed;
 
         @Override
         MemberChange change() {
-            return MemberChange.replace(nodeId(member), nodeId(learner));
+            return MemberChange.replace(member, learner);
         }
 
         @Override
@@ -210,8 +228,8 @@ public final class MembersCommand extends Subcommand {
                 "  kv members update 3 --read-lease-prefix config/"
             })
     static final class Update extends Change {
-        @Parameters(paramLabel = "NODE", description = "ID of the member.")
-        private String member;
+        @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "ID of the member.")
+        private int member;
 
         @Option(names = "--peer", paramLabel = "HOST:PORT", description = "The address at which other nodes reach it.")
         private String peer;
@@ -273,7 +291,7 @@ public final class MembersCommand extends Subcommand {
                 throw new IllegalArgumentException("--read-lease-prefix cannot be combined with --read-lease off");
             }
             MemberChange.Update update = new MemberChange.Update(
-                    nodeId(member),
+                    member,
                     Optional.ofNullable(peer),
                     Optional.ofNullable(client),
                     Optional.ofNullable(region),
@@ -294,18 +312,5 @@ public final class MembersCommand extends Subcommand {
             HistoryStatus.lossByRemoving(client.status(), removed)
                     .ifPresent(warning -> kv.err().println("kv: warning: " + warning));
         }
-    }
-
-    private static List<Integer> nodeIds(List<String> arguments) {
-        return arguments.stream().map(MembersCommand::nodeId).toList();
-    }
-
-    /** Explains a wrong argument, which is often an address, better than the parser's own message does. */
-    private static int nodeId(String argument) {
-        if (!argument.matches("[0-9]{1,4}")) {
-            throw new IllegalArgumentException(
-                    "'" + argument + "' is not a node ID; use a number from 0 to 9999, as 'kv members' shows it");
-        }
-        return Integer.parseInt(argument);
     }
 }

@@ -49,6 +49,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
+import io.tenure.protocol.EtcdMemberIds;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.Await;
@@ -168,13 +169,16 @@ final class EtcdRightsTest {
             case HEALTH_WATCH -> List.of(use(Need.NOTHING, Rpc.HEALTH_WATCH, HealthCheckRequest.newBuilder()));
             case METRICS -> List.of(); // It is not gRPC, so OperatorsTest has its rights.
             case DOWNGRADE -> refusedToAll("Maintenance/Downgrade");
-            case CHANGE_MEMBERS -> refusedToAll("Cluster/MemberRemove");
+            case MEMBER_ADD -> refusedToAll("Cluster/MemberAdd");
+            case MEMBER_REMOVE -> refusedToAll("Cluster/MemberRemove");
+            case MEMBER_UPDATE -> refusedToAll("Cluster/MemberUpdate");
+            case MEMBER_PROMOTE -> refusedToAll("Cluster/MemberPromote");
             case ADMINISTER_USERS -> refusedToAll("Auth/UserList");
         };
     }
 
     private static MoveLeaderRequest.Builder moveTo(int node) {
-        return MoveLeaderRequest.newBuilder().setTargetID(node + 1L);
+        return MoveLeaderRequest.newBuilder().setTargetID(EtcdMemberIds.of(node));
     }
 
     private static List<Use> deletions() {

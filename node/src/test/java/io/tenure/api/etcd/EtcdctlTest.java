@@ -182,14 +182,14 @@ final class EtcdctlTest {
     void moveLeaderTransfersLeadershipToAVoter() {
         int target = cluster.follower();
 
-        assertThat(etcdctl(allEndpoints(), "move-leader " + (target + 1)).succeeded())
+        assertThat(etcdctl(allEndpoints(), "move-leader e7cd000" + target).succeeded())
                 .contains("Leadership transferred");
 
         assertThat(cluster.leader()).isEqualTo(target);
         try (GrpcClient etcd = cluster.connectEtcd(target)) {
             assertThatThrownBy(() -> etcd.await(
                             Rpc.MOVE_LEADER,
-                            MoveLeaderRequest.newBuilder().setTargetID(9).build()))
+                            MoveLeaderRequest.newBuilder().setTargetID(1).build()))
                     .hasMessageContaining("etcdserver: bad leader transferee");
         }
     }
@@ -269,7 +269,11 @@ final class EtcdctlTest {
 
     @Test
     void changesOfMembersUsersAndRolesNameTheCommandForTheJob() {
-        assertThat(etcdctl(allEndpoints(), "member remove 2").failed()).contains("kv members");
+        assertThat(etcdctl(allEndpoints(), "member list").succeeded()).contains("e7cd0002, started, node-2,");
+        assertThat(etcdctl(allEndpoints(), "member remove e7cd0002").failed()).contains("\"kv members remove 2\"");
+        assertThat(etcdctl(allEndpoints(), "member update e7cd0001 --peer-urls=https://db5:7100")
+                        .failed())
+                .contains("\"kv members update 1 --peer db5:7100\"");
         assertThat(etcdctl(allEndpoints(), "user add alice:secret").failed()).contains("kv user");
         assertThat(etcdctl(allEndpoints(), "role add readers").failed()).contains("kv user");
     }

@@ -75,7 +75,7 @@ enum Transport {
             Message response = reply.response();
             ResponseHeader header = (ResponseHeader)
                     response.getField(response.getDescriptorForType().findFieldByName("header"));
-            assertThat(header.getMemberId()).as("the member in the header").isEqualTo(run.node() + 1);
+            assertThat(header.getMemberId()).as("the member in the header").isEqualTo(0xe7cd0000L + run.node());
             assertThat(List.of(header.getClusterId(), header.getRaftTerm())).doesNotContain(0L);
         }
         return reply;

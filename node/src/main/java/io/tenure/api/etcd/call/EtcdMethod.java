@@ -15,6 +15,7 @@ import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.LeaseTimeToLiveRequest;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
+import io.tenure.api.etcd.proto.MemberRequest;
 import io.tenure.api.etcd.proto.MoveLeaderRequest;
 import io.tenure.api.etcd.proto.ProclaimRequest;
 import io.tenure.api.etcd.proto.PutRequest;
@@ -69,10 +70,10 @@ public enum EtcdMethod {
     /** {@code GET /metrics}. Its response is a {@code StringValue} with the page. */
     METRICS(EmptyRequest.getDefaultInstance(), "", ""),
     DOWNGRADE(EmptyRequest.getDefaultInstance(), "Maintenance/Downgrade", "maintenance/downgrade"),
-    CHANGE_MEMBERS(
-            EmptyRequest.getDefaultInstance(),
-            "Cluster/MemberAdd Cluster/MemberRemove Cluster/MemberUpdate Cluster/MemberPromote",
-            "cluster/member/add cluster/member/remove cluster/member/update cluster/member/promote"),
+    MEMBER_ADD(EmptyRequest.getDefaultInstance(), "Cluster/MemberAdd", "cluster/member/add"),
+    MEMBER_REMOVE(MemberRequest.getDefaultInstance(), "Cluster/MemberRemove", "cluster/member/remove"),
+    MEMBER_UPDATE(MemberRequest.getDefaultInstance(), "Cluster/MemberUpdate", "cluster/member/update"),
+    MEMBER_PROMOTE(MemberRequest.getDefaultInstance(), "Cluster/MemberPromote", "cluster/member/promote"),
     ADMINISTER_USERS(
             EmptyRequest.getDefaultInstance(),
             "Auth/AuthEnable Auth/AuthDisable Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete"

@@ -256,7 +256,9 @@ public final class EtcdService {
             case MOVE_LEADER -> maintenance.moveLeader((MoveLeaderRequest) request, exchange);
             case HASH -> new ReplicaHash(node, barriers, headers, (HashRequest) request, exchange).begin();
             case SNAPSHOT -> new SnapshotStream(node, barriers, headers, exchange).begin();
-            default -> throw Maintenance.refusal(method);
+            default ->
+                throw Refusals.of(
+                        method, request, node.cluster().members().current().members());
         }
     }
 

@@ -1,7 +1,6 @@
 package io.tenure.api.etcd.service;
 
 import io.tenure.api.etcd.call.EtcdException;
-import io.tenure.api.etcd.call.EtcdMethod;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.exchange.Exchange;
 import io.tenure.api.etcd.exchange.Rights;
@@ -14,6 +13,7 @@ import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.MemberListResponse;
 import io.tenure.api.etcd.proto.MoveLeaderRequest;
+import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.api.etcd.state.Headers;
 import io.tenure.api.etcd.state.LocalNode;
@@ -21,6 +21,7 @@ import io.tenure.api.etcd.state.SyncState;
 import io.tenure.client.logic.value.Result;
 import io.tenure.model.request.Reply;
 import io.tenure.model.status.NodeStatus;
+import io.tenure.protocol.EtcdMemberIds;
 import io.tenure.raft.Member;
 import io.tenure.security.Caller;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Serves the calls about the cluster, and refuses those whose job a {@code kv} command does. */
+/** Serves the calls about the cluster. */
 final class Maintenance {
     /** etcdctl divides by the size of the database, and etcd's is never less than a page. */
     private static final long DB_BYTES_MIN = 4096;
@@ -54,25 +55,26 @@ final class Maintenance {
         Member self = node.cluster().members().current().member(node.cluster().nodeId());
         long applied = Math.max(0, node.store().appliedIndex());
         long dbBytes = Math.max(DB_BYTES_MIN, node.store().dataBytes());
+        ResponseHeader header = headers.newest();
         StatusResponse.Builder response = StatusResponse.newBuilder()
-                .setHeader(headers.newest())
+                .setHeader(header)
                 .setVersion(EtcdService.VERSION)
                 .setDbSize(dbBytes)
                 .setDbSizeInUse(dbBytes)
                 .setRaftIndex(Math.max(status.commitIndex(), applied))
-                .setRaftTerm(Headers.external(status.term()))
+                .setRaftTerm(header.getRaftTerm())
                 .setRaftAppliedIndex(applied)
                 .setIsLearner(self != null && !self.votes());
         if (status.leader() == Reply.NO_LEADER) {
             response.addErrors(EtcdException.noLeader().getMessage());
         } else {
-            response.setLeader(Headers.external(status.leader()));
+            response.setLeader(EtcdMemberIds.of(status.leader()));
         }
         if (sync.isBehind()) {
             response.addErrors(EtcdException.behind().getMessage());
         }
         if (node.isFull()) {
-            response.addErrors("memberID:" + response.getHeader().getMemberId() + " alarm:NOSPACE ");
+            response.addErrors("memberID:" + header.getMemberId() + " alarm:NOSPACE ");
         }
         exchange.respond(response.build());
     }
@@ -91,7 +93,7 @@ final class Maintenance {
         MemberListResponse.Builder response = MemberListResponse.newBuilder().setHeader(headers.at(0));
         for (Member member : node.cluster().members().current().members()) {
             ClusterMember.Builder listed = response.addMembersBuilder()
-                    .setID(Headers.external(member.id()))
+                    .setID(EtcdMemberIds.of(member.id()))
                     .setName("node-" + member.id())
                     .setIsLearner(!member.votes());
             if (rights.allow(caller, Rights.IDENTITY)) {
@@ -138,7 +140,7 @@ final class Maintenance {
     private AlarmResponse alarms(boolean lacksSpace, int memberId) {
         AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.newest());
         if (lacksSpace) {
-            response.addAlarmsBuilder().setMemberID(Headers.external(memberId)).setAlarm(AlarmMember.AlarmType.NOSPACE);
+            response.addAlarmsBuilder().setMemberID(EtcdMemberIds.of(memberId)).setAlarm(AlarmMember.AlarmType.NOSPACE);
         }
         return response.build();
     }
@@ -155,7 +157,7 @@ final class Maintenance {
     void moveLeader(MoveLeaderRequest request, Exchange exchange) {
         exchange.require(Rights.ADMIN, () -> {
             Member target = node.cluster().members().current().members().stream()
-                    .filter(member -> member.votes() && Headers.external(member.id()) == request.getTargetID())
+                    .filter(member -> member.votes() && EtcdMemberIds.of(member.id()) == request.getTargetID())
                     .findAny()
                     .orElseThrow(() -> new EtcdException(StatusCode.FAILED_PRECONDITION, "bad leader transferee"));
             Consumer<Result> then = exchange.onResult(
@@ -171,14 +173,5 @@ final class Maintenance {
                 then.accept(result);
             });
         });
-    }
-
-    static EtcdException refusal(EtcdMethod method) {
-        String advice = switch (method) {
-            case CHANGE_MEMBERS -> "Tenure does not change its members on this port; run \"kv members\"";
-            case ADMINISTER_USERS -> "Tenure does not manage users and roles on this port; run \"kv user\"";
-            default -> "Tenure does not serve this method";
-        };
-        return new EtcdException(StatusCode.UNIMPLEMENTED, advice);
     }
 }

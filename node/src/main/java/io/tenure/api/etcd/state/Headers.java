@@ -2,6 +2,7 @@ package io.tenure.api.etcd.state;
 
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.ResponseHeader;
+import io.tenure.protocol.EtcdMemberIds;
 
 /** Builds the headers of responses, and remembers the highest revision that any of them has reported. */
 public final class Headers {
@@ -13,11 +14,6 @@ public final class Headers {
         this.node = node;
     }
 
-    /** The ID of a member or the number of a term, as clients see it. They take 0 for "none". */
-    public static long external(long number) {
-        return number + 1;
-    }
-
     /** A client may know this revision, so no later response of this port may show an older state. */
     long reported() {
         return reported;
@@ -25,11 +21,11 @@ public final class Headers {
 
     public ResponseHeader at(long revision) {
         reported = Math.max(reported, revision);
-        long term = external(node.status().term());
+        long term = node.status().term() + 1; // Clients take 0 for "none".
         if (revision != last.getRevision() || term != last.getRaftTerm() || last.getMemberId() == 0) {
             last = ResponseHeader.newBuilder()
                     .setClusterId(node.clusterId())
-                    .setMemberId(external(node.cluster().nodeId()))
+                    .setMemberId(EtcdMemberIds.of(node.cluster().nodeId()))
                     .setRevision(revision)
                     .setRaftTerm(term)
                     .build();

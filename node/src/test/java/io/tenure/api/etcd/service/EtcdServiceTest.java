@@ -13,14 +13,18 @@ import io.tenure.api.etcd.proto.HealthCheckResponse.ServingStatus;
 import io.tenure.api.etcd.proto.LockRequest;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.MemberListResponse;
+import io.tenure.api.etcd.proto.MemberRequest;
 import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.model.request.Reply;
+import io.tenure.protocol.EtcdMemberIds;
 import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class EtcdServiceTest {
     private static final String NO_LEADER = "UNAVAILABLE etcdserver: no leader";
@@ -204,7 +208,7 @@ final class EtcdServiceTest {
     }
 
     @Test
-    void membersAndTermsCountFromOne() {
+    void aMembersIdEndsWithThatOfItsNodeAndTermsCountFromOne() {
         StatusResponse status =
                 node.call(EtcdMethod.STATUS, EmptyRequest.newBuilder()).response(StatusResponse.class);
         List<ClusterMember> members = node.call(
@@ -213,9 +217,26 @@ final class EtcdServiceTest {
                 .getMembersList();
 
         assertThat(status.getVersion()).isEqualTo("3.5.16");
-        assertThat(List.of(status.getLeader(), status.getRaftTerm())).containsExactly(1L, 2L);
-        assertThat(members).extracting(ClusterMember::getID).containsExactly(1L, 2L);
+        assertThat(List.of(status.getLeader(), status.getRaftTerm())).containsExactly(0xe7cd0000L, 2L);
+        assertThat(members).extracting(ClusterMember::getID).containsExactly(0xe7cd0000L, 0xe7cd0001L);
+        assertThat(EtcdMemberIds.of(12)).isEqualTo(0xe7cd0012L);
         assertThat(members).extracting(ClusterMember::getClientURLsCount).containsExactly(0, 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        MEMBER_REMOVE  | e7cd0001 | tenure://a:1      | for node-1, run "kv members remove 1"
+        MEMBER_PROMOTE | e7cd0000 | tenure://a:1      | for node-0, run "kv members add 0"
+        MEMBER_UPDATE  | e7cd0001 | tenure://[::1]:71 | "kv members update 1 --peer [::1]:71"
+        MEMBER_UPDATE  | e7cd0001 | http://a b:1      | "kv members update 1 --peer HOST:PORT"
+        MEMBER_REMOVE  | 1        | tenure://a:1      | no member has the ID 1, so run "kv members" to list them
+        MEMBER_REMOVE  | e7cd0002 | tenure://a:1      | no member has the ID e7cd0002, so run "kv members" to list them
+        """)
+    void aRefusedChangeOfAMemberHasTheExactCommand(EtcdMethod method, String id, String url, String advice) {
+        MemberRequest.Builder request =
+                MemberRequest.newBuilder().setID(Long.parseLong(id, 16)).addPeerURLs(url);
+
+        assertThat(node.call(method, request).end()).startsWith("UNIMPLEMENTED").endsWith(advice);
     }
 
     @Test
@@ -225,7 +246,9 @@ final class EtcdServiceTest {
             return node.call(method, method.request().toBuilder()).end();
         };
 
-        assertThat(end.apply("Cluster/MemberAdd")).startsWith("UNIMPLEMENTED").contains("kv members");
+        assertThat(end.apply("Cluster/MemberAdd"))
+                .startsWith("UNIMPLEMENTED")
+                .contains("tenure join --conf FILE --cluster n0:7100 ", "kv members add");
         assertThat(end.apply("Auth/RoleAdd")).contains("kv user");
         assertThat(end.apply("Auth/Authenticate"))
                 .isEqualTo("FAILED_PRECONDITION etcdserver: authentication is not enabled");

@@ -63,7 +63,7 @@ final class RangeCallsTest {
         assertThat(response.getHeader())
                 .isEqualTo(ResponseHeader.newBuilder()
                         .setClusterId(77)
-                        .setMemberId(2)
+                        .setMemberId(0xe7cd0001L)
                         .setRaftTerm(2)
                         .setRevision(last)
                         .build());
