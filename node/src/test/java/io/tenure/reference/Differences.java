@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>Revisions have gaps, and leases and compactions use some, so {@code RevisionMap} compares only their order.
+ *   <li>A watch from a negative revision is refused, as in later versions, so the comparison sends none.
  *   <li>Events may be grouped into other responses, so only the events of each watch are compared.
  *   <li>A watch from a future revision holds back the progress of its stream. etcd reports earlier revisions.
  *   <li>A progress request is always answered. etcd drops it while a watch lags, or was canceled as compacted.
@@ -44,10 +45,10 @@ public final class Differences {
 
     public static List<String> refusals(Message request, int keyBytesMax) {
         List<String> texts = new ArrayList<>();
-        if (request instanceof RangeRequest range
-                && range.getSortOrder() != RangeRequest.SortOrder.UNRECOGNIZED
-                && range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
-            // This is the error of later versions. etcd 3.5.16 does not check this field.
+        if (all(request, RangeRequest.class)
+                .anyMatch(range -> range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
+                        || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED)) {
+            // This is the error of later versions. etcd 3.5.16 does not check these fields.
             texts.add("invalid sort option");
         }
         if (request instanceof TxnRequest txn && putsAndDeletesOneKey(txn)) {

@@ -136,7 +136,9 @@ public final class EtcdRules {
     /** Returns why a stream whose watches have these IDs refuses another, or an empty text. */
     public static String refusal(WatchCreateRequest watch, Set<Long> ids) {
         ByteString start = watch.getKey().isEmpty() ? Store.ZERO_BYTE : watch.getKey();
-        if (!Store.selects(start, watch.getRangeEnd(), start)) {
+        if (watch.getStartRevision() < 0) {
+            return "etcdserver: mvcc: required revision has been compacted";
+        } else if (!Store.selects(start, watch.getRangeEnd(), start)) {
             return "mvcc: watcher range is empty";
         }
         return watch.getWatchId() != 0 && ids.contains(watch.getWatchId())

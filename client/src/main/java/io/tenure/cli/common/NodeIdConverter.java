@@ -8,11 +8,21 @@ import picocli.CommandLine.TypeConversionException;
 public final class NodeIdConverter implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
+        try {
+            return parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    /** Throws {@link IllegalArgumentException} for any other text. */
+    public static int parse(String text) {
         if (text.matches("[0-9]{1,4}")) {
             return Integer.parseInt(text);
         }
         return EtcdMemberIds.parseNode(text)
-                .orElseThrow(() -> new TypeConversionException("'" + text + "' is not a node ID; use a number from 0 to"
-                        + " 9999, as 'kv members' shows it, or an ID from 'etcdctl member list'"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("'" + text + "' is not a node ID; use a number from 0 to"
+                                + " 9999, as 'kv members' shows it, or an ID from 'etcdctl member list'"));
     }
 }

@@ -137,16 +137,12 @@ public final class MembersCommand extends Subcommand {
             },
             footer = "  kv members add 3 4")
     static final class Add extends Change {
-        @Parameters(
-                paramLabel = "NODE",
-                arity = "1..*",
-                converter = NodeIdConverter.class,
-                description = "ID of a learner.")
-        private List<Integer> learners;
+        @Parameters(paramLabel = "NODE", arity = "1..*", description = "ID of a learner.")
+        private List<String> learners;
 
         @Override
         MemberChange change() {
-            return new MemberChange.AddAndRemove(learners, List.of());
+            return new MemberChange.AddAndRemove(nodeIds(learners), List.of());
         }
     }
 
@@ -158,19 +154,15 @@ public final class MembersCommand extends Subcommand {
             },
             footer = {"  kv members remove 3 4", "  kv members remove 2 --yes"})
     static final class Remove extends Change {
-        @Parameters(
-                paramLabel = "NODE",
-                arity = "1..*",
-                converter = NodeIdConverter.class,
-                description = "ID of a member.")
-        private List<Integer> members;
+        @Parameters(paramLabel = "NODE", arity = "1..*", description = "ID of a member.")
+        private List<String> members;
 
         @Option(names = "--yes", description = YES)
         private boolean isConfirmed;
 
         @Override
         MemberChange change() {
-            return new MemberChange.AddAndRemove(List.of(), members);
+            return new MemberChange.AddAndRemove(List.of(), nodeIds(members));
         }
 
         @Override
@@ -187,26 +179,18 @@ public final class MembersCommand extends Subcommand {
             },
             footer = "  kv members replace 1 3")
     static final class Replace extends Change {
-        @Parameters(
-                index = "0",
-                paramLabel = "OLD",
-                converter = NodeIdConverter.class,
-                description = "ID of the member to remove.")
-        private int member;
+        @Parameters(index = "0", paramLabel = "OLD", description = "ID of the member to remove.")
+        private String member;
 
-        @Parameters(
-                index = "1",
-                paramLabel = "NEW",
-                converter = NodeIdConverter.class,
-                description = "ID of the learner that becomes a voter.")
-        private int learner;
+        @Parameters(index = "1", paramLabel = "NEW", description = "ID of the learner that becomes a voter.")
+        private String learner;
 
         @Option(names = "--yes", description = YES)
         private boolean isConfirmed;
 
         @Override
         MemberChange change() {
-            return MemberChange.replace(member, learner);
+            return MemberChange.replace(NodeIdConverter.parse(member), NodeIdConverter.parse(learner));
         }
 
         @Override
@@ -228,8 +212,8 @@ public final class MembersCommand extends Subcommand {
                 "  kv members update 3 --read-lease-prefix config/"
             })
     static final class Update extends Change {
-        @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "ID of the member.")
-        private int member;
+        @Parameters(paramLabel = "NODE", description = "ID of the member.")
+        private String member;
 
         @Option(names = "--peer", paramLabel = "HOST:PORT", description = "The address at which other nodes reach it.")
         private String peer;
@@ -291,7 +275,7 @@ public final class MembersCommand extends Subcommand {
                 throw new IllegalArgumentException("--read-lease-prefix cannot be combined with --read-lease off");
             }
             MemberChange.Update update = new MemberChange.Update(
-                    member,
+                    NodeIdConverter.parse(member),
                     Optional.ofNullable(peer),
                     Optional.ofNullable(client),
                     Optional.ofNullable(region),
@@ -312,5 +296,10 @@ public final class MembersCommand extends Subcommand {
             HistoryStatus.lossByRemoving(client.status(), removed)
                     .ifPresent(warning -> kv.err().println("kv: warning: " + warning));
         }
+    }
+
+    /** With a converter, the parser would only call a wrong argument in a list unexpected. */
+    private static List<Integer> nodeIds(List<String> arguments) {
+        return arguments.stream().map(NodeIdConverter::parse).toList();
     }
 }

@@ -44,6 +44,11 @@ public final class EtcdPort {
         }
 
         @Override
+        public boolean isLearner() {
+            return service.isLearner();
+        }
+
+        @Override
         public boolean divertsClients() {
             return service.divertsClients();
         }

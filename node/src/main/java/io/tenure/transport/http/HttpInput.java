@@ -31,8 +31,6 @@ import java.util.stream.Stream;
  * closed. Confined to one thread.
  */
 public final class HttpInput {
-    private static final int HEADERS_BYTES_MAX = 8 << 10;
-
     /** What a parsed header or trailer takes besides its text. Its line has at least four bytes. */
     private static final int HEADER_BYTES = 128;
 
@@ -43,6 +41,7 @@ public final class HttpInput {
 
     private final String portName;
     private final int lineBytesMax;
+    private final int headersBytesMax;
     private final List<Object> decoded = new ArrayList<>(2);
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
     private ByteBuf piece = Unpooled.EMPTY_BUFFER;
@@ -64,9 +63,10 @@ public final class HttpInput {
     private BadHttpException fault;
 
     /** Errors call the port "the {@code portName}". */
-    public HttpInput(String portName, int lineBytesMax) {
+    public HttpInput(String portName, int lineBytesMax, int headersBytesMax) {
         this.portName = portName;
         this.lineBytesMax = lineBytesMax;
+        this.headersBytesMax = headersBytesMax;
     }
 
     public void append(ByteBuf received) {
@@ -139,8 +139,7 @@ public final class HttpInput {
             if (isAmidBody) {
                 int before = bytes.readableBytes();
                 boolean hasResult = decode();
-                framingBytes =
-                        hasResult ? 0 : Math.min(framingBytes + before - bytes.readableBytes(), HEADERS_BYTES_MAX);
+                framingBytes = hasResult ? 0 : Math.min(framingBytes + before - bytes.readableBytes(), headersBytesMax);
             }
         }
         return piece;
@@ -191,7 +190,7 @@ public final class HttpInput {
         } else if (cause instanceof TooLongHttpHeaderException) {
             return new BadHttpException(
                     HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
-                    "the headers are longer than " + HEADERS_BYTES_MAX + " bytes");
+                    "the headers are longer than " + headersBytesMax + " bytes");
         } else if (head == null) {
             return badRequest("this is the " + portName + ", and the request line is not valid HTTP");
         }
@@ -249,7 +248,7 @@ public final class HttpInput {
     /** In a pipeline, Netty's decoder would decode all requests that have arrived. */
     private final class Decoder extends HttpRequestDecoder {
         Decoder() {
-            super(new HttpDecoderConfig().setMaxInitialLineLength(lineBytesMax).setMaxHeaderSize(HEADERS_BYTES_MAX));
+            super(new HttpDecoderConfig().setMaxInitialLineLength(lineBytesMax).setMaxHeaderSize(headersBytesMax));
         }
 
         void decodeSome() {

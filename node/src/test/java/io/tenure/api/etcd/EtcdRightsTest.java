@@ -112,7 +112,8 @@ final class EtcdRightsTest {
         LeaderKey.Builder won = LeaderKey.newBuilder().setKey(bytes("app/e/1")).setRev(1);
         LeaderRequest.Builder election = LeaderRequest.newBuilder().setName(bytes("app"));
         return switch (method) {
-            case RANGE -> ranges();
+            case RANGE -> ranges(Rpc.RANGE);
+            case RANGE_STREAM -> ranges(Rpc.RANGE_STREAM);
             case PUT ->
                 List.of(
                         use(Need.WRITE, Rpc.PUT, put("app/t", "v")),
@@ -164,7 +165,7 @@ final class EtcdRightsTest {
             case SNAPSHOT -> List.of(use(Need.ADMIN, Rpc.SNAPSHOT, empty));
             case HASH -> List.of(use(Need.ADMIN, Rpc.HASH, HashRequest.newBuilder()));
             case MOVE_LEADER -> List.of(use(Need.ADMIN, Rpc.MOVE_LEADER, moveTo(leader)));
-            case AUTH_STATUS -> List.of(use(Need.IDENTITY, Rpc.AUTH_STATUS, empty));
+            case AUTH_STATUS -> List.of(use(Need.NOTHING, Rpc.AUTH_STATUS, empty));
             case HEALTH_CHECK -> List.of(use(Need.NOTHING, Rpc.HEALTH_CHECK, HealthCheckRequest.newBuilder()));
             case HEALTH_WATCH -> List.of(use(Need.NOTHING, Rpc.HEALTH_WATCH, HealthCheckRequest.newBuilder()));
             case METRICS -> List.of(); // It is not gRPC, so OperatorsTest has its rights.
@@ -188,14 +189,14 @@ final class EtcdRightsTest {
                 use(Need.WRITE_ALL, Rpc.DELETE_RANGE, delete("free/x", "\0")));
     }
 
-    private static List<Use> ranges() {
+    private static List<Use> ranges(Rpc<?, ? extends Message> rpc) {
         return List.of(
-                use(Need.READ, Rpc.RANGE, get("app/k")),
-                use(Need.READ, Rpc.RANGE, range("app/", "app0").setSerializable(true)),
-                use(Need.READ, Rpc.RANGE, range("app/", "app0").setCountOnly(true)),
-                use(Need.READ_ALL, Rpc.RANGE, range("app/", "app1")),
-                use(Need.READ_ALL, Rpc.RANGE, range("free/", "\0").setKeysOnly(true)),
-                use(Need.READ_ALL, Rpc.RANGE, all()));
+                use(Need.READ, rpc, get("app/k")),
+                use(Need.READ, rpc, range("app/", "app0").setSerializable(true)),
+                use(Need.READ, rpc, range("app/", "app0").setCountOnly(true)),
+                use(Need.READ_ALL, rpc, range("app/", "app1")),
+                use(Need.READ_ALL, rpc, range("free/", "\0").setKeysOnly(true)),
+                use(Need.READ_ALL, rpc, all()));
     }
 
     private static List<Use> transactions() {

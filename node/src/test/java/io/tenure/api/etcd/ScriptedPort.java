@@ -72,6 +72,7 @@ public final class ScriptedPort implements AutoCloseable {
 
     public volatile String whyUnhealthy = "";
     public volatile boolean isFull;
+    public volatile boolean isLearner;
 
     private final BlockingQueue<Served> calls = new LinkedBlockingQueue<>();
     private final List<GrpcClient> clients = new ArrayList<>();
@@ -99,6 +100,11 @@ public final class ScriptedPort implements AutoCloseable {
             @Override
             public boolean isFull() {
                 return isFull;
+            }
+
+            @Override
+            public boolean isLearner() {
+                return isLearner;
             }
 
             @Override

@@ -30,34 +30,39 @@ import java.util.stream.Stream;
 
 /** etcd's calls, over gRPC and as JSON. */
 public final class EtcdCalls {
-    public static final List<Call> ALL = Stream.of(Transport.values())
-            .flatMap(via -> Stream.of(
-                    unary(via, 6, Rpc.RANGE, RangeRequest.class),
-                    unary(via, 10, Rpc.PUT, PutRequest.class),
-                    unary(via, 2, Rpc.DELETE_RANGE, DeleteRangeRequest.class),
-                    unary(via, 10, Rpc.TXN, TxnRequest.class),
-                    unary(via, 1, Rpc.COMPACT, CompactionRequest.class),
-                    unary(via, 4, Rpc.LEASE_GRANT, LeaseGrantRequest.class),
-                    unary(via, 2, Rpc.LEASE_REVOKE, LeaseId.class),
-                    unary(via, 2, Rpc.LEASE_TIME_TO_LIVE, LeaseTimeToLiveRequest.class),
-                    unary(via, 1, Rpc.LEASE_LEASES, EmptyRequest.class),
-                    new Call(via.nameOf(Rpc.PUT) + " many", via.weigh(3), run -> attachMany(run, via)),
-                    via.call(
-                            2,
-                            Rpc.LEASE_KEEP_ALIVE,
-                            run -> renew(run, via, run.draw().lease())),
-                    new Call(via.nameOf(Rpc.LEASE_KEEP_ALIVE) + " shared", via.weigh(3), run -> share(run, via)),
-                    via.call(5, Rpc.WATCH, run -> EtcdWatch.start(run, via)),
-                    via.call(2, Rpc.LOCK, run -> new Contenders(run, via).lock()),
-                    via.call(1, Rpc.UNLOCK, run -> new Contenders(run, via).unlock()),
-                    via.call(2, Rpc.CAMPAIGN, run -> new Contenders(run, via).campaign()),
-                    via.call(1, Rpc.PROCLAIM, run -> new Contenders(run, via).proclaim()),
-                    via.call(1, Rpc.RESIGN, run -> new Contenders(run, via).resign()),
-                    via.call(1, Rpc.LEADER, run -> new Contenders(run, via).leader()),
-                    via.call(1, Rpc.OBSERVE, run -> new Contenders(run, via).observe())))
+    public static final List<Call> ALL = Stream.concat(
+                    ofBothTransports(), Stream.of(unary(Transport.GRPC, 4, Rpc.RANGE_STREAM, RangeRequest.class)))
             .toList();
 
     private EtcdCalls() {}
+
+    private static Stream<Call> ofBothTransports() {
+        return Stream.of(Transport.values())
+                .flatMap(via -> Stream.of(
+                        unary(via, 6, Rpc.RANGE, RangeRequest.class),
+                        unary(via, 10, Rpc.PUT, PutRequest.class),
+                        unary(via, 2, Rpc.DELETE_RANGE, DeleteRangeRequest.class),
+                        unary(via, 10, Rpc.TXN, TxnRequest.class),
+                        unary(via, 1, Rpc.COMPACT, CompactionRequest.class),
+                        unary(via, 4, Rpc.LEASE_GRANT, LeaseGrantRequest.class),
+                        unary(via, 2, Rpc.LEASE_REVOKE, LeaseId.class),
+                        unary(via, 2, Rpc.LEASE_TIME_TO_LIVE, LeaseTimeToLiveRequest.class),
+                        unary(via, 1, Rpc.LEASE_LEASES, EmptyRequest.class),
+                        new Call(via.nameOf(Rpc.PUT) + " many", via.weigh(3), run -> attachMany(run, via)),
+                        via.call(
+                                2,
+                                Rpc.LEASE_KEEP_ALIVE,
+                                run -> renew(run, via, run.draw().lease())),
+                        new Call(via.nameOf(Rpc.LEASE_KEEP_ALIVE) + " shared", via.weigh(3), run -> share(run, via)),
+                        via.call(5, Rpc.WATCH, run -> EtcdWatch.start(run, via)),
+                        via.call(2, Rpc.LOCK, run -> new Contenders(run, via).lock()),
+                        via.call(1, Rpc.UNLOCK, run -> new Contenders(run, via).unlock()),
+                        via.call(2, Rpc.CAMPAIGN, run -> new Contenders(run, via).campaign()),
+                        via.call(1, Rpc.PROCLAIM, run -> new Contenders(run, via).proclaim()),
+                        via.call(1, Rpc.RESIGN, run -> new Contenders(run, via).resign()),
+                        via.call(1, Rpc.LEADER, run -> new Contenders(run, via).leader()),
+                        via.call(1, Rpc.OBSERVE, run -> new Contenders(run, via).observe())));
+    }
 
     public static RandomRequests requests(Run run) {
         Arguments draw = run.draw();

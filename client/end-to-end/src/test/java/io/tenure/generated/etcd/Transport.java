@@ -10,6 +10,8 @@ import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.JsonClient;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
+import io.tenure.api.etcd.proto.RangeResponse;
+import io.tenure.api.etcd.proto.RangeStreamResponse;
 import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.generated.Call;
 import io.tenure.generated.Run;
@@ -152,10 +154,21 @@ enum Transport {
         @Override
         public EtcdReply next() throws InterruptedException, TimeoutException {
             try {
-                return EtcdReply.of(stream.next(Await.TIMEOUT));
+                Message response = stream.next(Await.TIMEOUT);
+                return EtcdReply.of(response instanceof RangeStreamResponse first ? mergeRest(first) : response);
             } catch (GrpcException e) {
                 return EtcdReply.ofError(e.code().name(), e.getMessage());
             }
+        }
+
+        /** The parts of a RangeStream add up to the response of a Range, and only the last has more than keys. */
+        private RangeResponse mergeRest(RangeStreamResponse first) throws InterruptedException, TimeoutException {
+            RangeResponse.Builder whole = first.getRangeResponse().toBuilder();
+            while (stream.next(Await.TIMEOUT) instanceof RangeStreamResponse part) {
+                assertThat(whole.clone().clearKvs().build()).isEqualTo(RangeResponse.getDefaultInstance());
+                whole.mergeFrom(part.getRangeResponse());
+            }
+            return whole.build();
         }
 
         @Override

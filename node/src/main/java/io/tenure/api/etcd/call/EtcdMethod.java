@@ -33,6 +33,7 @@ import java.util.Optional;
 @SuppressWarnings("ImmutableEnumChecker") // Messages and these lists are immutable.
 public enum EtcdMethod {
     RANGE(RangeRequest.getDefaultInstance(), "KV/Range", "kv/range"),
+    RANGE_STREAM(RangeRequest.getDefaultInstance(), "KV/RangeStream", ""),
     PUT(PutRequest.getDefaultInstance(), "KV/Put", "kv/put"),
     DELETE_RANGE(DeleteRangeRequest.getDefaultInstance(), "KV/DeleteRange", "kv/deleterange"),
     TXN(TxnRequest.getDefaultInstance(), "KV/Txn", "kv/txn"),
@@ -143,6 +144,6 @@ public enum EtcdMethod {
     }
 
     public boolean streamsResponses() {
-        return streamsRequests() || this == OBSERVE || this == HEALTH_WATCH || this == SNAPSHOT;
+        return streamsRequests() || this == OBSERVE || this == HEALTH_WATCH || this == SNAPSHOT || this == RANGE_STREAM;
     }
 }

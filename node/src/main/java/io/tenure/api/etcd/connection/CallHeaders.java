@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 public record CallHeaders(EtcdMethod method, long timeoutNanos, boolean needsLeader, String token) {
     public static final long NO_TIMEOUT = Long.MAX_VALUE;
 
+    /** A call whose headers are larger is refused. */
+    public static final int BYTES_MAX = 16 << 10;
+
     private static final int TIMEOUT_DIGITS_MAX = 8;
 
     /** Reads the value of {@code grpc-timeout}, which may be null. */

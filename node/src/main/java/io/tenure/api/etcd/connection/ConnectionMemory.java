@@ -43,7 +43,8 @@ public final class ConnectionMemory {
         return budget.bytesMax() / 2 / (FIXED_BYTES + (hasTls ? NodeTls.ENGINE_BYTES : 0));
     }
 
-    boolean tryHold(long bytes) {
+    /** Counts more memory, unless this connection may not have that much now. */
+    public boolean tryHold(long bytes) {
         long bytesMax = budget.bytesMax();
         boolean fits = heldBytes + bytes <= bytesMax / LITTLE_SHARE
                 || (heldBytes + bytes <= bytesMax / ONE_CONNECTION_SHARE

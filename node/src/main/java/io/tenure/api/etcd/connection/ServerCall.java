@@ -80,7 +80,8 @@ public abstract class ServerCall implements Call {
     /** Whether the call waits for other clients, so that it may last long after its last request. */
     public final boolean isUnbounded() {
         boolean isLock = method() == EtcdMethod.LOCK || method() == EtcdMethod.CAMPAIGN;
-        return !isOver && (isLock || (method().streamsResponses() && method() != EtcdMethod.LEASE_KEEP_ALIVE));
+        boolean endsByItself = method() == EtcdMethod.LEASE_KEEP_ALIVE || method() == EtcdMethod.RANGE_STREAM;
+        return !isOver && (isLock || (method().streamsResponses() && !endsByItself));
     }
 
     /** Whether the service takes a request or the end of the input now. */

@@ -14,6 +14,9 @@ public interface Service {
     /** Whether writes are refused for lack of disk space or memory. */
     boolean isFull();
 
+    /** Whether this node is a member without a vote. */
+    boolean isLearner();
+
     /** Whether this node sends its clients to other nodes. */
     boolean divertsClients();
 

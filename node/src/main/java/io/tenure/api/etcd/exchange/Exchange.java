@@ -33,10 +33,11 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     /** A larger response leaves in parts. */
     public static final int WHOLE_BYTES_MAX = Limits.orShrunk(TurnBudget.TURN_BYTES, 128);
 
+    /** The usual size of such a part. */
+    public static final int PART_BYTES = Limits.orShrunk(256 << 10, 48);
+
     /** Protobuf cannot measure a message of 2 GiB. */
     private static final long HELD_BYTES_MAX = 1 << 30;
-
-    private static final int PART_BYTES = Limits.orShrunk(256 << 10, 48);
 
     private interface Parts {
         /** Sends the next part of a response, and returns its size. */
@@ -277,17 +278,24 @@ public final class Exchange implements Call.Listener, Waiter, WorkTurns.Worker {
     }
 
     private void sendParts(long leftBytes, Parts parts) {
-        nextTurn = budget -> {
-            if (!call.isWritable()) {
-                whenWritable = () -> sendParts(leftBytes, parts);
-                return;
-            }
+        inWritableTurn(budget -> {
             int sentBytes = parts.sendNext(leftBytes, budget);
             budget.spendItem(sentBytes);
             if (sentBytes == leftBytes) {
                 end(StatusCode.OK, "");
             } else {
                 sendParts(leftBytes - sentBytes, parts);
+            }
+        });
+    }
+
+    /** Takes a step in the next of this call's turns in which the client has read enough of what was sent. */
+    public void inWritableTurn(Consumer<TurnBudget> step) {
+        nextTurn = budget -> {
+            if (call.isWritable()) {
+                step.accept(budget);
+            } else {
+                whenWritable = () -> inWritableTurn(step);
             }
         };
         turns.runLater(caller().address(), this);

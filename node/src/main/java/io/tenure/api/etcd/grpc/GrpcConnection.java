@@ -53,6 +53,11 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     /** Clients reset a stream for each call that they cancel, so Netty's own limit of 200 is far too low. */
     static final int RESETS_MAX = 50_000;
 
+    /**
+     * Larger headers can end the connection, because all of them must be decoded. So it is far above a call's limit.
+     */
+    private static final int DECODED_HEADERS_BYTES_MAX = 1 << 20;
+
     private static final int RESETS_WINDOW_SECONDS = 10;
     private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
 
@@ -67,6 +72,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     private final EtcdConnection client;
     private final Http2Connection.PropertyKey callKey;
     private final Runnable flushTask = this::flushNow;
+    private final UnfinishedHeaders unfinishedHeaders = new UnfinishedHeaders();
 
     /** The calls that wait until the connection as a whole is writable, in their order. */
     private final Set<Http2Call> awaitingRoom = new LinkedHashSet<>();
@@ -81,6 +87,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     private boolean isTurnDue;
     private long unflushedBytes;
     private int inputBytes;
+    private int countedHeadersBytes;
     private boolean isFlushDue;
     private boolean hasSentLastGoAway;
 
@@ -126,6 +133,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
             connection(http2);
             initialSettings(Http2Settings.defaultSettings()
                     .initialWindowSize(STREAM_WINDOW_BYTES)
+                    .maxHeaderListSize(DECODED_HEADERS_BYTES_MAX)
                     .maxConcurrentStreams(STREAMS_MAX));
             decoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS);
             encoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS);
@@ -354,6 +362,12 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+        unfinishedHeaders.scan((ByteBuf) message);
+        super.channelRead(ctx, message);
+    }
+
+    @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
         super.channelReadComplete(ctx);
         settingsInRead = 0;
@@ -361,7 +375,20 @@ public final class GrpcConnection extends Http2ConnectionHandler {
         int capacity = internalBuffer().capacity();
         client.memory().add(capacity - inputBytes);
         inputBytes = capacity;
+        countUnfinishedHeaders();
         flushIfAwaited();
+    }
+
+    private void countUnfinishedHeaders() {
+        int growth = unfinishedHeaders.bytes() - countedHeadersBytes;
+        if (growth < 0) {
+            client.memory().add(growth);
+        } else if (growth > 0 && !client.memory().tryHold(growth)) {
+            client.logClosing("there is no memory for the headers that it is sending");
+            client.close();
+            return;
+        }
+        countedHeadersBytes += growth;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.tenure.api.etcd.connection.BadCallException;
 import io.tenure.api.etcd.connection.CallHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Map;
 
 /** Reads the headers of a gRPC call, and builds those of its response, as "gRPC over HTTP2" specifies them. */
 final class GrpcHeaders {
@@ -32,6 +33,8 @@ final class GrpcHeaders {
 
     /** Clients drop a response whose headers exceed 8 KiB. */
     private static final int MESSAGE_CHARS_MAX = 4 << 10;
+
+    private static final int HEADER_OVERHEAD_BYTES = 32;
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -60,7 +63,22 @@ final class GrpcHeaders {
                 .status(status.codeAsText());
     }
 
+    /** Refuses a call of either protocol whose headers are too large, as HTTP/2 counts them. */
+    static void checkSize(Http2Headers request) throws BadCallException {
+        long bytes = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : request) {
+            bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
+        }
+        if (bytes > CallHeaders.BYTES_MAX) {
+            throw new BadCallException(
+                    StatusCode.RESOURCE_EXHAUSTED,
+                    "the call has " + bytes + " bytes of metadata, but the limit is " + CallHeaders.BYTES_MAX
+                            + " bytes");
+        }
+    }
+
     static CallHeaders parse(Http2Headers request) throws BadCallException {
+        checkSize(request);
         EtcdMethod method = EtcdMethod.ofGrpcPath(String.valueOf(request.path()));
         if (method == null) {
             throw new BadCallException(StatusCode.UNIMPLEMENTED, "unknown method " + request.path());

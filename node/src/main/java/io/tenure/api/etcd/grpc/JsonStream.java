@@ -62,6 +62,7 @@ final class JsonStream implements Http2Call, HttpResponder {
     }
 
     private static HttpRequest headOf(Http2Headers headers) throws BadCallException {
+        GrpcHeaders.checkSize(headers);
         if (headers.method() == null || headers.path() == null) {
             throw BadCallException.invalid("a request in HTTP/2 needs the headers :method and :path");
         }

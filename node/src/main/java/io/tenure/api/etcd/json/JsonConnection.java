@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.tenure.api.etcd.call.StatusCode;
 import io.tenure.api.etcd.connection.BadCallException;
+import io.tenure.api.etcd.connection.CallHeaders;
 import io.tenure.api.etcd.connection.EtcdConnection;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.http.BadHttpException;
@@ -43,7 +44,7 @@ public final class JsonConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private final EtcdConnection client;
     private final Channel channel;
-    private final HttpInput input = new HttpInput("etcd port of Tenure", LINE_BYTES_MAX);
+    private final HttpInput input = new HttpInput("etcd port of Tenure", LINE_BYTES_MAX, CallHeaders.BYTES_MAX);
 
     /** Null between requests. */
     private JsonOutput output;

@@ -36,8 +36,9 @@ public final class Probes {
         String path = JsonHeaders.pathOf(head);
         Service service = port.service();
         if (path.equals("/version")) {
-            return new Page(
-                    200, HttpResponder.JSON, "{\"etcdserver\":\"" + port.version() + "\",\"etcdcluster\":\"3.5.0\"}");
+            String versions =
+                    "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\",\"storage\":\"%1$s\"}".formatted(port.version());
+            return new Page(200, HttpResponder.JSON, versions);
         } else if (path.equals("/health")) {
             Map<String, List<String>> query = queryOf(head);
             return health(
@@ -81,6 +82,7 @@ public final class Probes {
         if (isReadiness) {
             problems.put("linearizable_read", service.whyUnhealthy(true));
             problems.put("data_corruption", "");
+            problems.put("non_learner", service.isLearner() ? "this node is a learner" : "");
         }
         return problems;
     }

@@ -59,10 +59,8 @@ final class RangeQuery {
         wanted = request.getCountOnly() ? 0 : Math.min(reader.count(), sortsAll ? Long.MAX_VALUE : limit + 1);
     }
 
-    /** For an order that it does not know, etcd sorts nothing. */
     static boolean isInKeyOrder(RangeRequest request) {
-        return request.getSortTarget() == RangeRequest.SortTarget.KEY
-                || request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED;
+        return request.getSortTarget() == RangeRequest.SortTarget.KEY;
     }
 
     /** Ties are in ascending key order, whatever the direction is. */
@@ -98,11 +96,16 @@ final class RangeQuery {
 
     /** Adds keys to the response, and returns whether it is complete. */
     boolean proceed(TurnBudget budget) {
+        return proceed(budget, Long.MAX_VALUE);
+    }
+
+    /** Also pauses once {@link #keyBytes} has reached this size, which the last page of keys can exceed. */
+    boolean proceed(TurnBudget budget, long keyBytesMax) {
         if (reader == null) {
             begin();
             budget.spendItem(view.searchBytes());
         }
-        while (wanted > 0 && !budget.isSpent()) {
+        while (wanted > 0 && !budget.isSpent() && keyBytes < keyBytesMax) {
             List<byte[]> page = reader.next(hasFilter() ? RangeReader.PAGE_KEYS : wanted, budget);
             if (page == null) {
                 wanted = 0;
@@ -114,7 +117,7 @@ final class RangeQuery {
             return false;
         }
         reader.close();
-        while (sorted != null && !sorted.isEmpty() && !budget.isSpent()) {
+        while (sorted != null && !sorted.isEmpty() && !budget.isSpent() && keyBytes < keyBytesMax) {
             add(sorted.pollFirst());
             budget.spendItem(0);
         }
@@ -159,13 +162,15 @@ final class RangeQuery {
         return keyBytes;
     }
 
-    /** Takes the keys so far out of a response in key order, and releases their memory. */
+    /** Takes the keys so far out of the response. A sorted result stays counted, and any other is released. */
     RangeResponse takeKeys() {
         RangeResponse part =
                 RangeResponse.newBuilder().addAllKvs(response.getKvsList()).build();
         response.clearKvs();
-        exchange.hold(-heldBytes);
-        heldBytes = 0;
+        if (sorted == null) {
+            exchange.hold(-heldBytes);
+            heldBytes = 0;
+        }
         return part;
     }
 }

@@ -7,6 +7,7 @@ import io.tenure.api.etcd.exchange.Rights;
 import io.tenure.api.etcd.proto.CompactionRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
+import io.tenure.api.etcd.proto.RangeStreamResponse;
 import io.tenure.api.etcd.state.Barriers;
 import io.tenure.api.etcd.state.Headers;
 import io.tenure.api.etcd.state.LocalNode;
@@ -23,10 +24,11 @@ import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Serves Range and Compact. */
+/** Serves Range, RangeStream and Compact. */
 public final class Ranges {
     private final LocalNode node;
     private final Barriers barriers;
@@ -41,16 +43,28 @@ public final class Ranges {
     }
 
     public void range(RangeRequest request, Exchange exchange) {
-        RequestChecks.check(request);
-        exchange.require(Rights.toRead(request.getKey(), request.getRangeEnd()), () -> awaitState(request, exchange));
+        whenReadable(request, exchange, now -> read(request, now, exchange));
     }
 
-    private void awaitState(RangeRequest request, Exchange exchange) {
+    /** Unlike etcd's, it accepts every order and filter of a Range. */
+    public void rangeStream(RangeRequest request, Exchange exchange) {
+        whenReadable(
+                request,
+                exchange,
+                now -> stream(new RangeQuery(exchange, viewFor(request, now, exchange), request), now, exchange));
+    }
+
+    private void whenReadable(RangeRequest request, Exchange exchange, LongConsumer read) {
+        RequestChecks.check(request);
+        exchange.require(
+                Rights.toRead(request.getKey(), request.getRangeEnd()), () -> awaitState(request, exchange, read));
+    }
+
+    private void awaitState(RangeRequest request, Exchange exchange, LongConsumer read) {
         Waiter waiter = barriers.unlessFuture(
                 request.getRevision(),
                 exchange::then,
-                applied -> barriers.afterDeletion(
-                        applied, () -> presentKeysOf(request), exchange::then, now -> read(request, now, exchange)));
+                applied -> barriers.afterDeletion(applied, () -> presentKeysOf(request), exchange::then, read));
         if (request.getSerializable()) {
             sync.requireCurrent();
             barriers.awaitReported(waiter);
@@ -67,7 +81,7 @@ public final class Ranges {
                 : Stream.of(RequestedKeys.of(request.getKey(), request.getRangeEnd()));
     }
 
-    private void read(RangeRequest request, long now, Exchange exchange) {
+    private View viewFor(RangeRequest request, long now, Exchange exchange) {
         if (request.getRevision() > 0) {
             EtcdException refusal =
                     PastRevisions.in(new View(node.store(), now)).refusal(request);
@@ -76,7 +90,11 @@ public final class Ranges {
             }
             exchange.failWhenGone(() -> EtcdException.notInRing(request.getRevision()));
         }
-        View view = new View(node.store(), request.getRevision() > 0 ? request.getRevision() : now);
+        return new View(node.store(), request.getRevision() > 0 ? request.getRevision() : now);
+    }
+
+    private void read(RangeRequest request, long now, Exchange exchange) {
+        View view = viewFor(request, now, exchange);
         RangeQuery query = new RangeQuery(exchange, view, request);
         // The keys of a large result are only measured, and are read again as the client takes them.
         BooleanSupplier isStreamed = () -> RangeQuery.isInKeyOrder(request)
@@ -100,6 +118,25 @@ public final class Ranges {
             } else {
                 exchange.respond(response);
             }
+        });
+    }
+
+    /** Only the last part has the header and the count, so no client can take a broken stream for a whole one. */
+    private void stream(RangeQuery query, long now, Exchange exchange) {
+        exchange.inWritableTurn(budget -> {
+            boolean isDone = query.proceed(budget, query.keyBytes() + Exchange.PART_BYTES);
+            RangeResponse part =
+                    isDone ? query.response().setHeader(headers.at(now)).build() : query.takeKeys();
+            budget.spendItem(part.getSerializedSize());
+            RangeStreamResponse response =
+                    RangeStreamResponse.newBuilder().setRangeResponse(part).build();
+            if (isDone) {
+                exchange.respond(response);
+                return;
+            } else if (part.getKvsCount() > 0) {
+                exchange.call().send(response);
+            }
+            stream(query, now, exchange);
         });
     }
 

@@ -57,7 +57,8 @@ final class RequestChecks {
 
     static void check(RangeRequest range) {
         requireKey(range.getKey());
-        if (range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED && !RangeQuery.isInKeyOrder(range)) {
+        if (range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED
+                || range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED) {
             throw EtcdException.invalid("invalid sort option");
         }
     }

@@ -43,7 +43,7 @@ final class DivertedCall implements Call.Listener {
             case STATUS, ALARM, AUTHENTICATE, AUTH_STATUS -> false;
             case SNAPSHOT -> false; // It fails by itself. etcdctl would repeat it at its one endpoint forever.
             case MEMBER_LIST -> ((MemberListRequest) request).getLinearizable();
-            case RANGE -> isBehind || !((RangeRequest) request).getSerializable();
+            case RANGE, RANGE_STREAM -> isBehind || !((RangeRequest) request).getSerializable();
             default -> true;
         };
     }

@@ -47,8 +47,8 @@ import java.util.Set;
 
 /** Serves the calls of all clients of one node's etcd port. Confined to the port's loop. */
 public final class EtcdService {
-    /** The version of etcd that the port claims to be. Kubernetes asks for progress only from 3.5.13 on. */
-    public static final String VERSION = "3.5.16";
+    /** The version of etcd that the port claims to be. kubeadm and Go's client refuse old ones. */
+    public static final String VERSION = "3.7.0";
 
     private static final int TICK_MILLIS = 100;
     private static final int PROGRESS_MILLIS = 5_000;
@@ -239,6 +239,7 @@ public final class EtcdService {
     private void serve(EtcdMethod method, Message request, Exchange exchange) {
         switch (method) {
             case RANGE -> ranges.range((RangeRequest) request, exchange);
+            case RANGE_STREAM -> ranges.rangeStream((RangeRequest) request, exchange);
             case PUT -> txns.put((PutRequest) request, exchange);
             case DELETE_RANGE -> txns.deleteRange((DeleteRangeRequest) request, exchange);
             case TXN -> txns.txn((TxnRequest) request, exchange);
@@ -274,6 +275,11 @@ public final class EtcdService {
     /** Whether this node has the alarm {@code NOSPACE}, which ends by itself once there is space again. */
     public boolean isFull() {
         return node.isFull();
+    }
+
+    /** Whether this node is a member without a vote. */
+    public boolean isLearner() {
+        return maintenance.isLearner();
     }
 
     /** The size of the largest request. */

@@ -42,8 +42,10 @@ final class Logins {
             return serve(method, call, identity);
         }
         Identity connection = callerWithoutToken(call).identity();
-        // Patroni lists the members before it logs in.
-        boolean needsNoLogin = method == EtcdMethod.AUTHENTICATE || method == EtcdMethod.MEMBER_LIST;
+        // Patroni lists the members before it logs in, and other clients ask whether they must.
+        boolean needsNoLogin = method == EtcdMethod.AUTHENTICATE
+                || method == EtcdMethod.MEMBER_LIST
+                || method == EtcdMethod.AUTH_STATUS;
         if (needsNoLogin && connection.usesTls()) {
             return service.apply(method, call);
         } else if (connection.usesTls() && (tokenOf(call) != null || !connection.isAnonymous())) {

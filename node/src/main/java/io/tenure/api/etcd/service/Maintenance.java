@@ -9,6 +9,7 @@ import io.tenure.api.etcd.proto.AlarmRequest;
 import io.tenure.api.etcd.proto.AlarmResponse;
 import io.tenure.api.etcd.proto.AuthStatusResponse;
 import io.tenure.api.etcd.proto.ClusterMember;
+import io.tenure.api.etcd.proto.DowngradeInfo;
 import io.tenure.api.etcd.proto.HeaderResponse;
 import io.tenure.api.etcd.proto.MemberListRequest;
 import io.tenure.api.etcd.proto.MemberListResponse;
@@ -52,19 +53,22 @@ final class Maintenance {
 
     void status(Exchange exchange) {
         NodeStatus status = node.status();
-        Member self = node.cluster().members().current().member(node.cluster().nodeId());
         long applied = Math.max(0, node.store().appliedIndex());
         long dbBytes = Math.max(DB_BYTES_MIN, node.store().dataBytes());
         ResponseHeader header = headers.newest();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(header)
                 .setVersion(EtcdService.VERSION)
+                .setStorageVersion(EtcdService.VERSION)
+                .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
+                .setDbSizeQuota(
+                        Math.min(node.store().dataBytesMax(), status.memory().dataBytesMax()))
                 .setDbSize(dbBytes)
                 .setDbSizeInUse(dbBytes)
                 .setRaftIndex(Math.max(status.commitIndex(), applied))
                 .setRaftTerm(header.getRaftTerm())
                 .setRaftAppliedIndex(applied)
-                .setIsLearner(self != null && !self.votes());
+                .setIsLearner(isLearner());
         if (status.leader() == Reply.NO_LEADER) {
             response.addErrors(EtcdException.noLeader().getMessage());
         } else {
@@ -77,6 +81,11 @@ final class Maintenance {
             response.addErrors("memberID:" + header.getMemberId() + " alarm:NOSPACE ");
         }
         exchange.respond(response.build());
+    }
+
+    boolean isLearner() {
+        Member self = node.cluster().members().current().member(node.cluster().nodeId());
+        return self != null && !self.votes();
     }
 
     void memberList(MemberListRequest request, Exchange exchange) {
@@ -145,10 +154,12 @@ final class Maintenance {
         return response.build();
     }
 
-    /** As for a login, authentication counts as enabled for a caller who uses TLS. */
+    /**
+     * As for a login, authentication counts as enabled for a caller who uses TLS. Strangers learn no revision of keys.
+     */
     void authStatus(Exchange exchange) {
         exchange.respond(AuthStatusResponse.newBuilder()
-                .setHeader(headers.newest())
+                .setHeader(rights.allow(exchange.caller(), Rights.IDENTITY) ? headers.newest() : headers.at(0))
                 .setEnabled(exchange.caller().identity().usesTls())
                 .setAuthRevision(Math.max(1, node.access().users().version()))
                 .build());

@@ -164,7 +164,7 @@ public final class WatchStream extends ClientStream implements Waiter {
         watches.put(id, watch);
         progress.add(watch, create.getProgressNotify());
         call.send(watch.response(headers.at(applied)).setCreated(true).build());
-        if (start != 0 && start < compactedRevision()) {
+        if (start > 0 && start < compactedRevision()) {
             onCompacted(watch);
         } else {
             onLagging(watch);
@@ -181,7 +181,9 @@ public final class WatchStream extends ClientStream implements Waiter {
 
     private String refusal(ByteString key, WatchCreateRequest create) {
         ByteString end = create.getRangeEnd();
-        if (!rights.check(call.caller(), EtcdMethod.WATCH, needsOf(create))) {
+        if (create.getStartRevision() < 0) {
+            return EtcdException.compacted().getMessage();
+        } else if (!rights.check(call.caller(), EtcdMethod.WATCH, needsOf(create))) {
             return "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
         } else if (!end.isEmpty()
                 && !RequestedKeys.isUnbounded(end)

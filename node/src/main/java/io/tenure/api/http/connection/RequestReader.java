@@ -19,6 +19,8 @@ public final class RequestReader {
      */
     private static final int LINE_BYTES_MAX = 40 << 10;
 
+    private static final int HEADERS_BYTES_MAX = 8 << 10;
+
     private final HttpInput input;
     private final int bodyBytesMax;
     private final Predicate<Request> takesValue;
@@ -39,7 +41,7 @@ public final class RequestReader {
 
     /** Returns the input of a new connection. */
     public static HttpInput newInput() {
-        return new HttpInput("HTTP port", LINE_BYTES_MAX);
+        return new HttpInput("HTTP port", LINE_BYTES_MAX, HEADERS_BYTES_MAX);
     }
 
     /** Reads on, and returns whether the head is complete. */

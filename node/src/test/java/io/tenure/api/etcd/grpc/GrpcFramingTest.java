@@ -200,7 +200,7 @@ public final class GrpcFramingTest {
 
     @ParameterizedTest
     @CsvSource({
-        ":path, /etcdserverpb.KV/RangeStream, UNIMPLEMENTED, unknown method /etcdserverpb.KV/RangeStream",
+        ":path, /etcdserverpb.KV/Merge, UNIMPLEMENTED, unknown method /etcdserverpb.KV/Merge",
         "grpc-encoding, snappy, UNIMPLEMENTED, cannot decompress snappy",
         "grpc-timeout, 123456789S, INTERNAL, up to 8 digits",
         "grpc-timeout, -1S, INTERNAL, up to 8 digits",

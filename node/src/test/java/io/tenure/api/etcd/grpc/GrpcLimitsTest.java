@@ -99,6 +99,25 @@ final class GrpcLimitsTest {
     }
 
     @Test
+    void aCallWithTooMuchMetadataFailsAlone() throws Exception {
+        GrpcStream<?, ?> watch = client.open(Rpc.WATCH, CallOptions.NONE, event -> {});
+        Served watching = port.nextCall();
+        port.onCall = served -> served.onRequest = request -> respond(served);
+
+        assertThat(client.call(Rpc.STATUS, EMPTY, CallOptions.NONE.with("trace", "t".repeat(15 << 10))))
+                .succeedsWithin(Await.TIMEOUT);
+        for (int bytes : List.of(17 << 10, 200 << 10)) {
+            assertThat(client.call(Rpc.STATUS, EMPTY, CallOptions.NONE.with("trace", "t".repeat(bytes))))
+                    .failsWithin(Await.TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContainingAll("RESOURCE_EXHAUSTED", "metadata", "16384 bytes");
+        }
+
+        port.run(() -> watching.call.end(StatusCode.OK, ""));
+        assertThat(watch.ended()).succeedsWithin(Await.TIMEOUT);
+    }
+
+    @Test
     void aStreamThatIsNotReadStopsAloneAndContinuesLater() throws Exception {
         AtomicLong usedBytesMax = new AtomicLong();
         AtomicInteger received = new AtomicInteger();

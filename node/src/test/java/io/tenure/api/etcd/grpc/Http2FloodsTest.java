@@ -15,6 +15,7 @@ import io.tenure.api.etcd.client.CallOptions;
 import io.tenure.api.etcd.client.GrpcClient;
 import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.Rpc;
+import io.tenure.api.etcd.connection.ConnectionMemory;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.transport.Await;
@@ -80,8 +81,26 @@ final class Http2FloodsTest {
     @Test
     void endlessHeadersEndTheConnection() throws IOException {
         raw.send(frame(RawHttp2.HEADERS, 0, 1, new byte[0]));
-        raw.send(frame(RawHttp2.CONTINUATION, 0, 1, new byte[16_000]));
+        // The last frame is the first beyond Netty's limit, so the node has read everything when it closes.
+        raw.send(repeated(81, i -> frame(RawHttp2.CONTINUATION, 0, 1, new byte[16 << 10])));
         assertThat(goAway()).isEqualTo(Http2Error.PROTOCOL_ERROR);
+    }
+
+    @Test
+    void unfinishedHeadersCountAsMemory() throws IOException {
+        byte[] headers = RawHttp2.headers(1, STATUS);
+        headers[4] &= ~RawHttp2.END_HEADERS;
+        raw.send(headers);
+        // Each of these bytes repeats a header of HPACK's static table.
+        byte[] known = new byte[16 << 10];
+        Arrays.fill(known, (byte) 0x90);
+        raw.send(frame(RawHttp2.CONTINUATION, 0, 1, known));
+        long withHeaders = (long) ConnectionMemory.FIXED_BYTES + known.length;
+        Await.until("the headers count", port.memory::usedBytes, used -> used >= withHeaders);
+
+        raw.send(frame(RawHttp2.CONTINUATION, RawHttp2.END_HEADERS, 1, new byte[0]));
+        awaitPong();
+        Await.until("they are released", port.memory::usedBytes, used -> used < withHeaders);
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.List;
  * refusal. The input is also read as a body alone, which spares the fuzzer a matching Content-Length.
  */
 public final class JsonTarget {
-    private final HttpInput input = new HttpInput("etcd port", JsonConnection.LINE_BYTES_MAX);
+    private final HttpInput input = new HttpInput("etcd port", JsonConnection.LINE_BYTES_MAX, CallHeaders.BYTES_MAX);
     private final JsonSplitter splitter = new JsonSplitter(Call.MESSAGE_BYTES_MAX);
     private final List<Object> seen = new ArrayList<>();
 

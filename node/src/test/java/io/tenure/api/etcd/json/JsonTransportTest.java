@@ -240,12 +240,41 @@ final class JsonTransportTest {
         assertThat(response.body()).contains(text);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        false | /readyz?verbose             | 200 | [+]non_learner ok
+        true  | /readyz                     | 503 | [-]non_learner failed
+        true  | /readyz?exclude=non_learner | 200 | ok
+        true  | /livez                      | 200 | ok
+        true  | /health                     | 200 | "true"
+        """)
+    void aLearnerFailsOnlyItsOwnCheck(boolean isLearner, String target, int status, String text) throws IOException {
+        port.isLearner = isLearner;
+        Response response = client.send("GET " + target + " HTTP/1.1\r\n\r\n").readResponse();
+
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.body()).contains(text);
+    }
+
+    @Test
+    void aCallMayHaveLargeHeaders() throws Exception {
+        String token = "t".repeat(15 << 10);
+        assertThat(begin("/v3/kv/range", "Authorization: " + token).call.token())
+                .isEqualTo(token);
+
+        Response refusal = port.connectJson()
+                .send(JsonClient.request("/v3/kv/range", "{}", "Authorization: " + token + token))
+                .readResponse();
+        assertThat(refusal.body()).contains("longer than 16384 bytes");
+    }
+
     @Test
     void browsersMayAskForTheVersionAndASerializableCheckNeedsNoLeader() throws IOException {
         port.whyUnhealthy = "no leader";
         client.send("HEAD /health?serializable=true HTTP/1.1\r\n\r\nGET /version HTTP/1.1\r\nOrigin: null\r\n\r\n");
         assertThat(client.readHead().status()).isEqualTo(200);
-        assertThat(client.readResponse().body()).isEqualTo(json("{'etcdserver':'3.5.16','etcdcluster':'3.5.0'}"));
+        assertThat(client.readResponse().body())
+                .isEqualTo(json("{'etcdserver':'3.7.0','etcdcluster':'3.7.0','storage':'3.7.0'}"));
     }
 
     @ParameterizedTest

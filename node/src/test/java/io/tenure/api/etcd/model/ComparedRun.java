@@ -282,15 +282,11 @@ final class ComparedRun {
         tally.merge(expected.size() > 1 ? "compacted watches" : "watches", 1L, Long::sum);
     }
 
-    /** Before its first compaction, etcd loses the events of other watches if one starts at a negative revision. */
+    /** etcd 3.5.16 accepts a negative revision, and can then lose the events of other watches. */
     private WatchCreateRequest drawWatch() {
         WatchCreateRequest.Builder watch = requests.watch().toBuilder();
-        return switch (random.nextInt(30)) {
-            case 0 ->
-                watch.setStartRevision(model.compactedAt(revision) > 0 ? -3 : 0).build();
-            case 1 -> watch.setWatchId(-7).build();
-            default -> watch.build();
-        };
+        watch.setStartRevision(Math.max(0, watch.getStartRevision()));
+        return random.nextInt(30) == 0 ? watch.setWatchId(-7).build() : watch.build();
     }
 
     private static EtcdReply call(GrpcClient server, Message request) {

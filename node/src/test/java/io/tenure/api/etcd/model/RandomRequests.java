@@ -99,7 +99,7 @@ public final class RandomRequests {
         WatchCreateRequest.Builder watch = WatchCreateRequest.newBuilder()
                 .setKey(key)
                 .setRangeEnd(end(key))
-                .setStartRevision(oneIn(2) ? 0 : Math.max(0, revision()))
+                .setStartRevision(oneIn(2) ? 0 : revision())
                 .setPrevKv(oneIn(2))
                 .setProgressNotify(oneIn(3))
                 .setFragment(oneIn(4))

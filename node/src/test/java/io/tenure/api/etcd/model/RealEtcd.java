@@ -83,7 +83,7 @@ final class RealEtcd implements AutoCloseable {
                         .join());
     }
 
-    /** Whether the PATH has an etcd of version 3.5, which is the one that Tenure claims to be. */
+    /** Whether the PATH has an etcd of version 3.5, which the model describes. */
     static boolean isInstalled() {
         try {
             Process version = new ProcessBuilder("etcd", "--version")

@@ -216,11 +216,21 @@ final class EtcdServiceTest {
                 .response(MemberListResponse.class)
                 .getMembersList();
 
-        assertThat(status.getVersion()).isEqualTo("3.5.16");
         assertThat(List.of(status.getLeader(), status.getRaftTerm())).containsExactly(0xe7cd0000L, 2L);
         assertThat(members).extracting(ClusterMember::getID).containsExactly(0xe7cd0000L, 0xe7cd0001L);
         assertThat(EtcdMemberIds.of(12)).isEqualTo(0xe7cd0012L);
         assertThat(members).extracting(ClusterMember::getClientURLsCount).containsExactly(0, 1);
+    }
+
+    @Test
+    void theStatusHasTheFieldsOfItsVersion() {
+        StatusResponse status =
+                node.call(EtcdMethod.STATUS, EmptyRequest.newBuilder()).response(StatusResponse.class);
+
+        assertThat(List.of(status.getVersion(), status.getStorageVersion())).containsOnly("3.7.0");
+        assertThat(status.getDbSizeQuota()).isEqualTo(ScriptedNode.LEAST_DATA_BYTES_MAX);
+        assertThat(status.hasDowngradeInfo()).isTrue();
+        assertThat(status.getDowngradeInfo().getEnabled()).isFalse();
     }
 
     @ParameterizedTest

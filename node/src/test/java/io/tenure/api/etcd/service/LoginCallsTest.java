@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.tenure.api.etcd.call.EtcdMethod;
+import io.tenure.api.etcd.proto.AuthStatusResponse;
 import io.tenure.api.etcd.proto.AuthenticateRequest;
 import io.tenure.api.etcd.proto.AuthenticateResponse;
 import io.tenure.api.etcd.proto.CompactionRequest;
@@ -67,6 +68,15 @@ final class LoginCallsTest {
     private static WatchRequest.Builder watch(String key) {
         return WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes(key)));
+    }
+
+    @Test
+    void aStrangerLearnsThatItMustLogInButNoRevisionOfKeys() {
+        AuthStatusResponse status =
+                call(null, EtcdMethod.AUTH_STATUS, EmptyRequest.newBuilder()).response(AuthStatusResponse.class);
+
+        assertThat(status.getEnabled()).isTrue();
+        assertThat(status.getHeader().getRevision()).isZero();
     }
 
     @Test

@@ -19,11 +19,13 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeRequest.SortOrder;
 import io.tenure.api.etcd.proto.RangeRequest.SortTarget;
 import io.tenure.api.etcd.proto.RangeResponse;
+import io.tenure.api.etcd.proto.RangeStreamResponse;
 import io.tenure.api.etcd.proto.ResponseHeader;
 import io.tenure.api.etcd.proto.TxnResponse;
 import io.tenure.protocol.HiddenKeys;
 import io.tenure.protocol.Transactions;
 import io.tenure.raft.lease.KeyPrefixes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -217,8 +219,12 @@ final class RangeCallsTest {
     }
 
     private RecordedCall beginLargeRead(RangeRequest.Builder request) {
+        return beginLargeRead(EtcdMethod.RANGE, request);
+    }
+
+    private RecordedCall beginLargeRead(EtcdMethod method, RangeRequest.Builder request) {
         Stream.of(keys("k", 60)).forEach(key -> node.write("v".repeat(100_000), key));
-        RecordedCall call = node.open(EtcdMethod.RANGE);
+        RecordedCall call = node.open(method);
         call.windowBytes = 1;
         return call.request(request);
     }
@@ -252,6 +258,67 @@ final class RangeCallsTest {
         call.read(Long.MAX_VALUE);
 
         assertThat(call.end()).isEqualTo("reset");
+    }
+
+    private static List<RangeResponse> partsOf(RecordedCall stream) {
+        return stream.take(RangeStreamResponse.class).stream()
+                .map(RangeStreamResponse::getRangeResponse)
+                .toList();
+    }
+
+    @Test
+    void aStreamSendsOneRevisionAsTheClientReadsAndEndsWithItsHeader() {
+        RecordedCall stream = beginLargeRead(EtcdMethod.RANGE_STREAM, all().setLimit(59));
+        RangeResponse expected = read(all().setLimit(59));
+        List<RangeResponse> parts = new ArrayList<>(partsOf(stream));
+        assertThat(parts).hasSize(1);
+        assertThat(stream.heldBytes).isZero();
+
+        node.delete("k100050");
+        node.write("new", "k100051", "k100051x");
+        stream.read(Long.MAX_VALUE);
+
+        assertThat(stream.end()).isEqualTo("OK ");
+        parts.addAll(partsOf(stream));
+        RangeResponse.Builder merged = RangeResponse.newBuilder();
+        parts.forEach(merged::mergeFrom);
+        assertThat(merged.build().equals(expected))
+                .as("the parts add up to the result of a Range")
+                .isTrue();
+        assertThat(parts.subList(0, parts.size() - 1))
+                .map(part -> part.toBuilder().clearKvs().build())
+                .containsOnly(RangeResponse.getDefaultInstance());
+        assertThat(stream.heldBytesMax).isBetween(100_000L, 3L << 20);
+    }
+
+    @Test
+    void aStreamWhoseChangesLeaveTheRingEndsWithoutAHeader() {
+        RecordedCall stream = beginLargeRead(EtcdMethod.RANGE_STREAM, all());
+        long later = node.write("new", "k100050");
+        node.run();
+        node.store().versions().forgetUpTo(later);
+
+        stream.read(Long.MAX_VALUE);
+
+        assertThat(stream.end()).startsWith("UNAVAILABLE");
+        assertThat(partsOf(stream)).map(RangeResponse::hasHeader).containsOnly(false);
+    }
+
+    @Test
+    void aSortedStreamStaysCountedAndLeavesInSmallParts() {
+        RecordedCall stream = beginLargeRead(
+                EtcdMethod.RANGE_STREAM, all().setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.DESCEND));
+        assertThat(stream.heldBytes).isGreaterThan(6_000_000);
+
+        stream.read(Long.MAX_VALUE);
+
+        assertThat(partsOf(stream)).map(RangeResponse::getKvsCount).hasSize(20).containsOnly(3);
+    }
+
+    @Test
+    void anUnknownSortOrderIsRefused() {
+        assertThat(call(all().setSortOrderValue(9)).end())
+                .isEqualTo("INVALID_ARGUMENT etcdserver: invalid sort option");
     }
 
     @Test

@@ -45,6 +45,7 @@ import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Member;
 import io.tenure.raft.MemberView;
+import io.tenure.raft.MemoryUse;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.KeyPrefixes;
@@ -83,6 +84,9 @@ import java.util.stream.Stream;
  * follower applies the log, when the leader's replies arrive, and how time passes.
  */
 final class ScriptedNode implements StandInNode {
+    /** The limit of the member with the least memory. */
+    static final long LEAST_DATA_BYTES_MAX = 20 << 20;
+
     private static final int VALUE_BYTES_MAX = 3 << 19;
 
     private record Timer(long atNanos, long number, Runnable task) {}
@@ -448,8 +452,9 @@ final class ScriptedNode implements StandInNode {
 
     @Override
     public NodeStatus status() {
+        MemoryUse memory = new MemoryUse(0, LEAST_DATA_BYTES_MAX, 0);
         return new NodeStatus(
-                Role.FOLLOWER, 1, leader, false, 0, log.lastIndex(), log.lastIndex(), DiskSpace.UNKNOWN, null, null);
+                Role.FOLLOWER, 1, leader, false, 0, log.lastIndex(), log.lastIndex(), DiskSpace.UNKNOWN, memory, null);
     }
 
     @Override

@@ -139,6 +139,20 @@ final class WatchCallsTest {
     }
 
     @Test
+    void aWatchFromANegativeRevisionIsCanceledAndItsStreamGoesOn() {
+        create(watch("a", "").setStartRevision(-1));
+        assertThat(responses())
+                .singleElement()
+                .returns(true, WatchResponse::getCreated)
+                .returns(true, WatchResponse::getCanceled)
+                .returns(-1L, WatchResponse::getWatchId)
+                .returns("etcdserver: mvcc: required revision has been compacted", WatchResponse::getCancelReason);
+
+        create(watch("a", ""));
+        assertThat(received()).containsExactly("0: created");
+    }
+
+    @Test
     void aWatchThatFallsBehindBeforeItsStartRevisionGetsNoEarlierEvent() {
         create(watch("a", "").setStartRevision(node.lastIndex() + 3));
         responses();

@@ -37,6 +37,7 @@ import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.PutResponse;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
+import io.tenure.api.etcd.proto.RangeStreamResponse;
 import io.tenure.api.etcd.proto.ResignRequest;
 import io.tenure.api.etcd.proto.SnapshotResponse;
 import io.tenure.api.etcd.proto.StatusResponse;
@@ -50,6 +51,8 @@ import io.tenure.api.etcd.proto.WatchResponse;
 @SuppressWarnings("UnusedTypeParameter") // Q lets the compiler check the requests of a call.
 public record Rpc<Q extends MessageLite, R>(AsciiString path, Parser<R> responses) {
     public static final Rpc<RangeRequest, RangeResponse> RANGE = of("/etcdserverpb.KV/Range", RangeResponse.parser());
+    public static final Rpc<RangeRequest, RangeStreamResponse> RANGE_STREAM =
+            of("/etcdserverpb.KV/RangeStream", RangeStreamResponse.parser());
     public static final Rpc<PutRequest, PutResponse> PUT = of("/etcdserverpb.KV/Put", PutResponse.parser());
     public static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE =
             of("/etcdserverpb.KV/DeleteRange", DeleteRangeResponse.parser());
