@@ -40,6 +40,7 @@ public class ClusterWithPorts implements AutoCloseable {
     public static final String PATIENT_REDIS = DATABASES + ", timeoutMillis: 60000, scriptMillisMax: 60000";
 
     private String clusterId;
+    private int restoreCount;
     private final Path dataDir;
     private final int nodes;
     private final List<Integer> ports;
@@ -244,7 +245,7 @@ public class ClusterWithPorts implements AutoCloseable {
     public void restore(Path backup) throws IOException {
         stopAll();
         Files.move(directory(0), dataDir.resolve("data-of-" + clusterId));
-        clusterId += "2";
+        clusterId = "restored-" + ++restoreCount;
         Path file = Files.writeString(dataDir.resolve("node0.yaml"), settingsText(0));
         TenureRun.succeed("restore", "--conf", file.toString(), backup.toString());
         startAndAwaitLeader();

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.regex.PatternSyntaxException;
 
 /** The command behind {@code generate.sh}, which describes the options. */
@@ -127,7 +128,7 @@ public final class Generate {
                     own < seed + seeds
                             && (failed.get() == 0 || options.get("--keep-going").equals("1"));
                     own = next.getAndIncrement()) {
-                failed.addAndGet(passes(own, calls, options, succeeded) ? 0 : 1);
+                failed.addAndGet(passes(own, calls, options, succeeded, () -> false) ? 0 : 1);
                 if ((own - seed + 1) % PROGRESS_SEEDS == 0) {
                     System.out.println("About " + (own - seed + 1) + " seeds have run.");
                 }
@@ -157,7 +158,8 @@ public final class Generate {
             seed = missing.contains("sdk transfer") ? Setup.nextOfThreeNodes(seed + 1) : seed + 1;
             String only = Calls.aimingAt(missing);
             System.out.println("Adding --seed " + seed + " --only '" + only + "'.");
-            if (!passes(seed, Calls.matching(only), options, succeeded)) {
+            List<String> aim = missing;
+            if (!passes(seed, Calls.matching(only), options, succeeded, () -> succeeded.containsAll(aim))) {
                 return false;
             }
             missing = ProductCalls.missingFrom(succeeded);
@@ -171,10 +173,11 @@ public final class Generate {
     }
 
     /** Runs one seed, and prints the commands of a failure. */
-    private static boolean passes(long seed, List<Call> calls, Map<String, String> options, Set<String> succeeded)
+    private static boolean passes(
+            long seed, List<Call> calls, Map<String, String> options, Set<String> succeeded, BooleanSupplier endsEarly)
             throws IOException {
         Optional<Sequence.Failure> failure = Sequence.of(seed, Integer.parseInt(options.get("--steps")), calls)
-                .run(succeeded);
+                .run(succeeded, endsEarly);
         if (failure.isPresent()) {
             System.out.println("Seed " + seed + " has failed in step "
                     + failure.get().sequence().steps().size() + ".");

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -46,7 +47,7 @@ record Sequence(Setup setup, List<Drawn> steps) {
     }
 
     /** Runs the steps on a new cluster, and adds the names of the calls that have had a successful result. */
-    Optional<Failure> run(Set<String> succeeded) throws IOException {
+    Optional<Failure> run(Set<String> succeeded, BooleanSupplier endsEarly) throws IOException {
         Path directory = Files.createTempDirectory("tenure-generated-");
         List<String> commands = new ArrayList<>();
         int begun = 0;
@@ -57,6 +58,9 @@ record Sequence(Setup setup, List<Drawn> steps) {
             for (Drawn step : steps) {
                 begun++;
                 run.step(step.call(), step.seed());
+                if (endsEarly.getAsBoolean()) {
+                    break;
+                }
             }
             run.finish();
             return Optional.empty();
@@ -97,7 +101,7 @@ record Sequence(Setup setup, List<Drawn> steps) {
     }
 
     private Optional<Failure> failsLike(Failure other) throws IOException {
-        return run(new HashSet<>())
+        return run(new HashSet<>(), () -> false)
                 .filter(failure -> !failure.sequence().steps().isEmpty()
                         && failure.sequence()
                                 .steps()
