@@ -15,6 +15,7 @@
 #   stall        Go's client leaves a leader whose disk stalls
 #   patroni      The primary is not demoted by six kinds of faults. It takes six minutes
 #   kubernetes   kube-apiserver 1.25 and 1.34 write and watch, with TLS and few rights, while the leader is killed
+#   kubeadm      Its preflight accepts the cluster, and kube-apiserver writes, both with kubeadm's own certificates
 #   seaweedfs, vault
 #                That program stores and reads data while the leader is killed
 #   moving       Patroni and kube-apiserver move from a secured etcd by snapshot and back, as docs/moving.md says
@@ -23,7 +24,7 @@
 # Each node gets a network namespace, so the script needs Linux, and root or user namespaces. It also needs
 # client/target/kv.jar, and Debian's iproute2, etcd-client, python3-etcd3 and golang-etcd-server-dev. Maven and npm
 # download jetcd and etcd3 into bench/target. The checks stall, patroni, moving and mirror need root, and the last
-# three Debian's patroni, python3-etcd and postgresql. micromamba downloads kube-apiserver, SeaweedFS and Vault.
+# three Debian's patroni, python3-etcd and postgresql. micromamba downloads Kubernetes, SeaweedFS and Vault.
 # Exit code 0: all checks passed; 1: one failed, and the logs are kept; 2: they could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
@@ -37,7 +38,7 @@ built="$root/bench/target/etcd-clients"
 . "$root/bench/etcd.sh"
 
 usual=(go python javascript jetcd secured routing locks)
-all=("${usual[@]}" stall patroni kubernetes seaweedfs vault moving mirror)
+all=("${usual[@]}" stall patroni kubernetes kubeadm seaweedfs vault moving mirror)
 checks=()
 lints=""
 profile=geo
@@ -118,7 +119,8 @@ if runs go secured routing locks stall; then build_go; fi
 if runs javascript secured; then build_javascript; fi
 if runs jetcd secured; then build_jetcd; fi
 if runs kubernetes moving; then require openssl; provide_package kubernetes-server 1.25.3; fi
-if runs kubernetes; then provide_package kubernetes-server 1.34.3; fi
+if runs kubernetes kubeadm; then provide_package kubernetes-server 1.34.3; fi
+if runs kubeadm; then require openssl; fi
 if runs seaweedfs; then provide_package seaweedfs 4.18; fi
 if runs vault; then provide_package vault 2.0.1; fi
 if runs moving mirror; then provide_etcd; require etcd etcdutl; fi

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from functools import partial
 
 import applications
+import kubeadm
 import kubernetes
 import libraries
 import mirror
@@ -21,6 +22,7 @@ CHECKS: dict[str, Callable[[], None]] = {
     "stall": routing.check_stalled_disk,
     "patroni": patroni.check,
     "kubernetes": kubernetes.check,
+    "kubeadm": kubeadm.check,
     "seaweedfs": applications.check_seaweedfs,
     "vault": applications.check_vault,
     "moving": moving.check,
