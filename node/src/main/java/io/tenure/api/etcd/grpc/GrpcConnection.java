@@ -342,10 +342,15 @@ public final class GrpcConnection extends Http2ConnectionHandler {
         }
     }
 
-    private void flushNow() {
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
         while (!gathering.isEmpty()) {
             gathering.remove().writeGathered();
         }
+        super.flush(ctx);
+    }
+
+    private void flushNow() {
         isFlushDue = false;
         unflushedBytes = 0;
         flush(context);
