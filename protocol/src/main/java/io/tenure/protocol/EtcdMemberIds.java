@@ -1,6 +1,5 @@
 package io.tenure.protocol;
 
-import java.util.Locale;
 import java.util.OptionalInt;
 
 /**
@@ -10,11 +9,12 @@ import java.util.OptionalInt;
  */
 public final class EtcdMemberIds {
     private static final String PREFIX = "e7cd";
+    private static final long FIRST_ID = Long.parseLong(PREFIX + "0000", 16);
 
     private EtcdMemberIds() {}
 
     public static long of(int nodeId) {
-        return Long.parseLong(PREFIX + String.format(Locale.ROOT, "%04d", nodeId), 16);
+        return FIRST_ID + Integer.parseUnsignedInt(Integer.toString(nodeId), 16);
     }
 
     /** Returns the node of an ID as etcdctl prints it, in hexadecimal or decimal, or nothing for any other text. */
