@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         description =
                 "Verifies a backup, a snapshot of etcd, or all files in the data directory of a node, and changes nothing. The node may be"
                         + " running, but a write in progress can then look like a torn write. The last"
-                        + " line of the output is \"good\" or \"damaged\". Exits with 1 if it finds corruption.",
+                        + " line of the output is \"good\" or \"damaged\", unless the file is of another kind. Exits with 1 unless it is good.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
         sortOptions = false)
