@@ -2,7 +2,8 @@
 # Creates the node's class data archive next to node.jar, for all users. It halves the CPU time of a start. Run this
 # script after you install Tenure or update Java, with the JAVA_HOME that the node uses. A node also works without it.
 # It also trains an AOT cache, with which a node reaches its full speed sooner. That needs a minute and 600 MiB, so
-# it is skipped if a node is running or memory is short, and its failure is only reported. --aot insists on it.
+# it is skipped if a node is running or memory is short, and its failure is only reported.
+# --aot insists on it, and --no-aot leaves it out.
 # With the argument kv, it creates the archive of kv instead, for users who have no home directory to keep their own.
 set -euf
 home="$(CDPATH="" cd -P "$(dirname "$0")/.." && pwd)"
@@ -62,6 +63,7 @@ train() {
 no_archive="no class data archive was created, so each start takes longer"
 find_java
 case "$*" in
+  --no-aot) create_for_node ;;
   '' | --aot)
     create_for_node # A node whose options rule out the cache uses this archive.
     class_archive="${class_archive%.jsa}.aot"
@@ -81,5 +83,5 @@ case "$*" in
     (umask 022 && mkdir -p "${class_archive%/*}")
     create dump_class_archive "$no_archive"
     ;;
-  *) fail "expected no argument to create the class data archive and the AOT cache of the node in $home, --aot to train that cache even on a busy host, or kv to create the archive of kv" ;;
+  *) fail "expected no argument to create the class data archive and the AOT cache of the node in $home, --aot to train that cache even on a busy host, --no-aot to leave it out, or kv to create the archive of kv" ;;
 esac

@@ -12,6 +12,7 @@ me="node.sh"
 end_tenths_max=300
 # A node that is still running may be reading much data, or share a busy host.
 start_seconds_max=300
+archive_option=--no-aot
 
 usage() {
   cat << 'END'
@@ -196,6 +197,8 @@ install_node() { # ID RUNNER JAR
 }
 
 deploy_node() { # ID RUNNER JAR
+  # Only a first deployment has a minute to spare for the AOT cache. A restore or a stopped node does not.
+  [ -f "$here/node$1.runner" ] || archive_option=""
   install_node "$@"
   rm -f "$here/node.jar.older" # a refused rollback leaves it behind
   if is_running "$1"; then stop_node "$1"; fi
@@ -333,7 +336,8 @@ install_unit() { # ID
   for file in lib/node.jar lib/{launcher,jvm-options,class-archive,create-class-archive}.sh conf/jvm.options; do
     install_file 644 "$file"
   done
-  as_root env JAVA_HOME= PATH="${java%/*}:/usr/bin:/bin" nice sh "$opt/lib/create-class-archive.sh" 2> /dev/null \
+  [ -n "$archive_option" ] || say "node $1 prepares for quick starts, which can take a minute"
+  as_root env JAVA_HOME= PATH="${java%/*}:/usr/bin:/bin" nice sh "$opt/lib/create-class-archive.sh" ${archive_option:+"$archive_option"} 2> /dev/null \
     || say "node $1 has no class data archive, so it starts more slowly. To see why, run: sudo sh $opt/lib/create-class-archive.sh"
   as_root ln -sf lib/node.jar "$opt/node.jar" # for java -jar /opt/tenure/node.jar
   for file in "node$1.yaml" "node$1.env"; do

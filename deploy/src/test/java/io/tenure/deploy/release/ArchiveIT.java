@@ -188,9 +188,7 @@ final class ArchiveIT {
     @Test
     void theNodeLoadsItsClassesFromTheInstalledCdsArchiveAndSurvivesItsCorruption() throws Exception {
         String script = """
-                cp -R "$home" own; chmod -R u+w own
-                # What looks like a running node spares this test the minute of the AOT training.
-                sh -c 'sh own/lib/create-class-archive.sh 2> notice; exit' own/lib/node.jar
+                cp -R "$home" own; chmod -R u+w own; sh own/lib/create-class-archive.sh --no-aot
                 TENURE_JAVA_OPTS=-Xlog:class+load:file=loaded own/bin/tenure --version
                 grep -c 'io.tenure.server.cli.Main source: shared objects file' loaded
                 # This node stops after its first lines, because its data directory is a file.

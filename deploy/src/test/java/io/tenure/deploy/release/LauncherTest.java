@@ -219,8 +219,7 @@ final class LauncherTest {
     @Test
     void aNodeUsesTheInstalledCdsArchiveOnlyIfItFits() throws Exception {
         assertThat(run("""
-                rm proc/meminfo; echo a > app/lib/node.jar
-                for i in 1 2; do sh app/lib/create-class-archive.sh 2> notice || exit; done
+                echo a > app/lib/node.jar; for i in 1 2; do sh app/lib/create-class-archive.sh --no-aot; done
                 """)).isEqualTo(new Shell(0, ""));
         assertThat(run("unset HOME; app/bin/tenure").output()).containsPattern("SharedArchiveFile=[^>]*/app/lib/node-");
         assertThat(run("""

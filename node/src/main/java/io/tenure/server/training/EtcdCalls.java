@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /** Sends the common calls to an etcd port. The node has no gRPC client, so this class writes the frames of HTTP/2. */
@@ -32,9 +33,12 @@ final class EtcdCalls {
     private static final int END_HEADERS = 4;
     private static final int CALLS_AT_ONCE = 16;
 
+    /** A slow disk must not hold up an installation, so the calls of one kind end after this time. */
+    private static final long KIND_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+
     private EtcdCalls() {}
 
-    /** Sends so many calls of each kind that reads or writes keys, and one of the other kinds. */
+    /** Sends up to so many calls of each kind that reads or writes keys, and one of the other kinds. */
     static void send(HostPort address, int calls) throws IOException {
         IntFunction<PutRequest> put = number -> PutRequest.newBuilder()
                 .setKey(key(number))
@@ -88,7 +92,10 @@ final class EtcdCalls {
                     0,
                     0,
                     ByteBuffer.allocate(Integer.BYTES).putInt(1 << 30).array());
-            for (int first = 0; first < calls; first += CALLS_AT_ONCE) {
+            long startNanos = System.nanoTime();
+            for (int first = 0;
+                    first < calls && System.nanoTime() - startNanos < KIND_NANOS_MAX;
+                    first += CALLS_AT_ONCE) {
                 int count = Math.min(CALLS_AT_ONCE, calls - first);
                 for (int number = first; number < first + count; number++) {
                     writeCall(out, 2 * number + 1, path, requests.apply(number).toByteArray());
