@@ -11,6 +11,7 @@ import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.StorageException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** What {@code tenure restore} does with a snapshot of etcd. */
@@ -41,8 +42,8 @@ final class MoveFromEtcd {
             requireLogins();
         }
         out.println("Read the data of etcd up to revision "
-                + contents.state().last().index() + ", with "
-                + contents.state().store().leaseCount() + " of its leases.");
+                + contents.state().last().index() + ", with all its leases ("
+                + contents.state().store().leaseCount() + ").");
         if (contents.detachedKeys() > 0) {
             out.println("The keys of leases that etcd no longer had (" + contents.detachedKeys()
                     + ") have no lease now. As in etcd, they never expire.");
@@ -56,6 +57,12 @@ final class MoveFromEtcd {
         if (!contents.needsLogin()) {
             adviseDefaultUser();
         }
+        if (settings.security()
+                .filter(set -> set.etcdCa() != null && set.crl() == null)
+                .isPresent()) {
+            out.println(
+                    "If etcd had --client-crl-file, name that file in security.crl, or its revoked certificates work again.");
+        }
         if (settings.etcd().bind().isEmpty()) {
             out.println("These settings have no etcd port. Add \"etcd: {port: 2379}\" for etcd's clients.");
         }
@@ -63,10 +70,12 @@ final class MoveFromEtcd {
     }
 
     private void adviseDefaultUser() {
-        String user = settings.security().map(SettingsSecurity::etcdUser).orElse("etcd");
+        Optional<String> named = settings.security().map(SettingsSecurity::etcdUser);
+        String user = named.orElse("etcd");
         out.println(
-                "etcd had no users, so with TLS it served every certificate of its CA. For the same, the security settings need etcdCa and \"etcdUser: "
-                        + user + "\" (docs/etcd.md). Once the node runs, create that user:");
+                named.isPresent()
+                        ? "etcd had no users. Once the node runs, create the user of security.etcdUser:"
+                        : "etcd had no users, so with TLS it served every certificate of its CA. For the same, the security settings need etcdCa and \"etcdUser: etcd\" (docs/etcd.md). Once the node runs, create that user:");
         out.println("  kv user add " + user + " --admin --no-token");
     }
 

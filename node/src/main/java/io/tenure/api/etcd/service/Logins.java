@@ -102,7 +102,7 @@ final class Logins {
             return new EtcdException(
                     StatusCode.FAILED_PRECONDITION,
                     "security.etcdUser names the user " + user + ", which does not exist; create it with \"kv user add "
-                            + user + " --no-token\" and its rights");
+                            + user + " --no-token --admin\", or with fewer rights");
         }
         return switch (certified.identity().kind()) {
             case NEEDS_TLS -> needsTls("this node requires TLS; use an https:// endpoint");
