@@ -65,7 +65,13 @@ final class RoundRunner implements AutoCloseable {
             case ROLLING -> rolling(number, old);
         };
         awaitSuccesses();
-        return round;
+        return round != null ? round : run(number);
+    }
+
+    /** A node that does not respond is taken to lead still. */
+    private boolean leads(Leader leader) {
+        return cluster.report(leader.id()).stream()
+                .allMatch(status -> status.getRole().equals("LEADER") && status.getTerm() == leader.term());
     }
 
     private FailoverRound restarted(int number, Leader old, Action action) throws IOException, InterruptedException {
@@ -75,12 +81,19 @@ final class RoundRunner implements AutoCloseable {
         return round;
     }
 
-    /** Makes the leader unreachable, while one client keeps reading only from that leader. */
+    /**
+     * Makes the leader unreachable, while one client keeps reading only from that leader. Returns null if it had lost
+     * its leadership before, as can happen on a busy machine.
+     */
     private FailoverRound unreachable(int number, Leader old, Action action, Action undo)
             throws IOException, InterruptedException {
         try (PinnedReader reader = new PinnedReader(
                 plan.named("pinned") + number, cluster, old.id(), KEY_PREFIX, plan.keys(), recorder::addUncounted)) {
-            Await.until(() -> reader.answered() > 0, () -> "a read of the leader");
+            Await.until(
+                    () -> reader.answered() > 0 || !leads(old), () -> "a read of " + old + ". " + cluster.describe());
+            if (reader.answered() == 0) {
+                return null;
+            }
             long start = System.nanoTime();
             FailoverRound round;
             try {
