@@ -20,9 +20,9 @@ import picocli.CommandLine;
 final class CommandLines {
     /** Third-party programs and shell keywords, which are not checked. */
     private static final Set<String> FOREIGN = Set.of("""
-            apt awk cat cd cmp cp curl docker done etcdctl export for git grep gunzip helm install keytool kill
-            kubectl ln micromamba mkdir mvn patronictl rclone realpath redis-cli rm sh sha256sum ssh systemctl tail tar
-            umask unset until useradd""".split("\\s"));
+            apt awk cat cd cmp cp curl docker done etcdctl etcdutl export for git grep gunzip helm install keytool kill
+            kubectl ln micromamba mkdir mvn openssl patronictl printf rclone realpath redis-cli rm sh sha256sum ssh
+            systemctl tail tar touch umask unset until useradd""".split("\\s"));
 
     /** Folders that exist once a cluster has been set up, and the prefixes of the keys in examples. */
     private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app|config|user|hosts|web)/");
