@@ -43,6 +43,7 @@
     <jmh.version>1.37</jmh.version>
     <jna.version>5.19.1</jna.version>
     <logback.version>1.6.10</logback.version>
+    <!-- The native libraries of later versions, lua51-platform, could not be resolved. -->
     <luajava.version>4.0.2</luajava.version>
     <netty.version>4.2.22.Final</netty.version>
     <!-- This must be the version that Netty's own pom names. -->
@@ -65,6 +66,7 @@
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <japicmp.version>1.1.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <!-- Version 1.10 adds a clause that restricts its use, and prints it into the output of every test run. -->
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>6.1.3</junit.version>
 

@@ -9,6 +9,7 @@
   <version>0</version>
   <packaging>pom</packaging>
 
+  <!-- The old versions speak RESP2 and have older cluster logic, which applications still use. -->
   <properties>
     <jedis.version>8.0.2</jedis.version>
     <jedis-old.version>3.10.0</jedis-old.version>
