@@ -5,7 +5,7 @@
 
   <groupId>io.tenure</groupId>
   <artifactId>tenure</artifactId>
-  <version>0.11.0</version>
+  <version>0.12.0</version>
   <packaging>pom</packaging>
   <name>Tenure</name>
   <description>A geo-distributed key-value store: Raft with leader leases and logs that people can read.</description>

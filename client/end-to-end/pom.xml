@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenure</groupId>
     <artifactId>tenure</artifactId>
-    <version>0.11.0</version>
+    <version>0.12.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

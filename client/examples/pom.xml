@@ -12,7 +12,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <tenure.version>0.11.0</tenure.version>
+    <tenure.version>0.12.0</tenure.version>
   </properties>
 
   <dependencies>

@@ -100,7 +100,7 @@ public record ClusterStatus(
             this(role, term, leader, leaseLeftMillis, lastIndex, commitIndex, appliedIndex, timing, trouble, Map.of());
         }
 
-        /** Returns the node's version of Tenure, such as {@code 0.11.0}. It is empty if the node sent no metrics. */
+        /** Returns the node's version of Tenure, such as {@code 0.12.0}. It is empty if the node sent no metrics. */
         public Optional<String> version() {
             return TenureVersion.reportedIn(numbers);
         }
