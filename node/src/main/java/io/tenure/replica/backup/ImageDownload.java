@@ -1,5 +1,6 @@
 package io.tenure.replica.backup;
 
+import com.google.protobuf.ByteString;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.storage.disk.DiskFile;
@@ -18,8 +19,8 @@ final class ImageDownload implements Download {
     private SnapshotWriter writer;
     private boolean isEncoded;
 
-    /** What was encoded but not read yet, up to the buffer's position. */
-    private ByteBuffer unread = ByteBuffer.allocate(0);
+    /** What was encoded but not read yet. It stays in pieces, so that a large value is not copied for each part. */
+    private ByteString unread = ByteString.EMPTY;
 
     private long readBytes;
 
@@ -38,7 +39,7 @@ final class ImageDownload implements Download {
 
     /** Takes one step towards having so many bytes ready, and returns false if there was nothing to do. */
     boolean encodeAhead(int bytes) throws IOException {
-        if (isEncoded || unread.position() >= bytes || !(ordered.getNow(null) instanceof SnapshotTask.Write image)) {
+        if (isEncoded || unread.size() >= bytes || !(ordered.getNow(null) instanceof SnapshotTask.Write image)) {
             return false;
         }
         if (image.values().prepare()) {
@@ -47,7 +48,7 @@ final class ImageDownload implements Download {
         if (writer == null) {
             writer = new SnapshotWriter(new UnreadBytes(), image.header());
         }
-        while (!isEncoded && unread.position() < bytes) {
+        while (!isEncoded && unread.size() < bytes) {
             if (image.values().next()) {
                 writer.value(image.values().keyValue());
             } else {
@@ -63,8 +64,8 @@ final class ImageDownload implements Download {
         if (offset != readBytes) {
             throw new IOException("the next part begins at byte " + readBytes + ", not at " + offset);
         }
-        byte[] data = new byte[Math.min(bytesMax, unread.position())];
-        unread.flip().get(data).compact();
+        byte[] data = unread.substring(0, Math.min(bytesMax, unread.size())).toByteArray();
+        unread = unread.substring(data.length);
         readBytes += data.length;
         return data;
     }
@@ -88,16 +89,12 @@ final class ImageDownload implements Download {
     private final class UnreadBytes implements DiskFile {
         @Override
         public void write(long position, ByteBuffer source) {
-            if (source.remaining() > unread.remaining()) {
-                unread = ByteBuffer.allocate(unread.position() + source.remaining())
-                        .put(unread.flip());
-            }
-            unread.put(source);
+            unread = unread.concat(ByteString.copyFrom(source));
         }
 
         @Override
         public long size() {
-            return readBytes + unread.position();
+            return readBytes + unread.size();
         }
 
         @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.request.BackupRead;
@@ -11,6 +12,7 @@ import io.tenure.model.request.Response;
 import io.tenure.model.snapshot.SnapshotHeader;
 import io.tenure.model.snapshot.SnapshotTask;
 import io.tenure.model.snapshot.SnapshotValues;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.SnapshotCheck;
 import io.tenure.raft.EntryId;
 import io.tenure.stage.Inbox;
@@ -21,6 +23,7 @@ import io.tenure.storage.snapshot.SampleHeaders;
 import io.tenure.storage.snapshot.SnapshotWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -160,6 +163,27 @@ final class BackupStageTest {
         assertThat(check.verify()).isEqualTo(new SnapshotCheck.Contents(KEYS, 20, part.totalBytes()));
         assertThat(wanted).isEmpty();
         assertThat(stage.wakeAtNanos()).as("the download has ended").isEqualTo(Stage.NEVER);
+    }
+
+    @Test
+    void aLargeValueIsNotCopiedForEachPart() {
+        createStage(MemoryBounds.NONE, 1 << 30);
+        int valueBytes = Limits.VALUE_BYTES_MAX_HIGHEST;
+        store.startLoad();
+        store.loadHeader(header(30));
+        store.load(KeyValue.of("key", "v".repeat(valueBytes)));
+        store.finishLoad(30);
+        Response.BackupPart part = part(0, 10, 0);
+        giveImage();
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long bytesBefore = threads.getCurrentThreadAllocatedBytes();
+
+        for (long offset = 0; offset < part.totalBytes(); offset += part.data().length) {
+            part = part(part.download(), 0, offset);
+        }
+
+        assertThat(part.totalBytes()).isGreaterThan(valueBytes);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - bytesBefore).isLessThan(10L * valueBytes);
     }
 
     @Test
