@@ -244,6 +244,11 @@ final class ClusterInMemory {
         history = resources;
     }
 
+    /** Sets the disk wrapper for nodes that start from now on. */
+    void wrapDisks(UnaryOperator<Disk> diskWrapper) {
+        wrapper = diskWrapper;
+    }
+
     /** Sets the memory limits for nodes that start from now on. */
     void limit(MemoryBounds bounds) {
         memory = bounds;

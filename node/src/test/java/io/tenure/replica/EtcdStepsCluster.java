@@ -16,9 +16,11 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
 import io.tenure.security.Identity;
+import io.tenure.storage.disk.Disk;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Three nodes in memory, and the native transactions that the etcd port would send them. */
@@ -32,7 +34,12 @@ final class EtcdStepsCluster {
     }
 
     EtcdStepsCluster(MemoryBounds memory) {
+        this(memory, disk -> disk);
+    }
+
+    EtcdStepsCluster(MemoryBounds memory, UnaryOperator<Disk> diskWrapper) {
         nodes.limit(memory);
+        nodes.wrapDisks(diskWrapper);
         IntStream.range(0, 3).forEach(id -> nodes.start(ClusterInMemory.settings(id, "")));
         nodes.settle();
 

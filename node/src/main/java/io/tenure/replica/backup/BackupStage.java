@@ -138,7 +138,10 @@ public final class BackupStage implements Stage {
 
     private String droppedReason;
 
-    /** Whether an image has run out of memory. Later backups take none, or all of them might fail in the same way. */
+    /**
+     * Whether an image has run out of memory. Later backups take none, or all of them might fail in the same way. They
+     * try again once a snapshot has failed too.
+     */
     private boolean avoidsImages;
 
     /** Creates the stage, which needs a thread that may wait for the disk. */
@@ -301,6 +304,7 @@ public final class BackupStage implements Stage {
             }
             if (source.abandoned().getAsLong() - abandonedBefore >= ABANDONED_MAX) {
                 wantedIndex = 0;
+                avoidsImages = false;
                 return new Response.Invalid(ticket, "it cannot write a snapshot; check its free disk space");
             }
             source.want().accept(index);
