@@ -25,6 +25,7 @@ import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RangeResponse;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.transport.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,6 +120,33 @@ public final class GrpcFramingTest {
         assertThat(call).succeedsWithin(Await.TIMEOUT).isEqualTo(response);
         Await.until("the memory is free", port.memory::usedBytes, used -> used < 2 * ConnectionMemory.FIXED_BYTES);
         assertThat(served.canceled).isNotDone();
+    }
+
+    /** Netty merges the frames anyway, so only the memory that is counted for each write shows their number. */
+    @Test
+    void theSmallMessagesOfAWatchStreamShareWritesAndKeepTheirOrder() throws Exception {
+        List<WatchResponse> messages = IntStream.rangeClosed(1, 200)
+                .mapToObj(id -> WatchResponse.newBuilder().setWatchId(id).build())
+                .toList();
+        ByteArrayOutputStream expected = new ByteArrayOutputStream();
+        messages.forEach(message -> expected.writeBytes(framed(0, message.toByteArray())));
+        try (RawHttp2 raw = new RawHttp2(port.portNumber)) {
+            raw.send(RawHttp2.headers(1, Rpc.WATCH.path().toString()));
+            Served served = port.nextCall();
+
+            long heldBytes = port.get(() -> {
+                long bytesBefore = port.memory.usedBytes();
+                messages.forEach(served.call::send);
+                return port.memory.usedBytes() - bytesBefore;
+            });
+
+            assertThat(heldBytes).isBetween((long) expected.size(), 5L * expected.size());
+            ByteArrayOutputStream received = new ByteArrayOutputStream();
+            while (received.size() < expected.size()) {
+                received.write(raw.next(RawHttp2.DATA).payload().array());
+            }
+            assertThat(received.toByteArray()).isEqualTo(expected.toByteArray());
+        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.tenure.api.etcd.connection.ConnectionMemory;
 import io.tenure.api.etcd.proto.EmptyRequest;
 import io.tenure.api.etcd.proto.Event;
 import io.tenure.api.etcd.proto.Kv;
+import io.tenure.api.etcd.proto.LeaseId;
 import io.tenure.api.etcd.proto.StatusResponse;
 import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.api.etcd.proto.WatchRequest;
@@ -320,6 +321,24 @@ final class GrpcLimitsTest {
         port.run(() -> respond(writing));
         assertThat(write).succeedsWithin(Await.TIMEOUT);
         assertThat(drained).succeedsWithin(Await.TIMEOUT);
+    }
+
+    @Test
+    void aStoppingPortSendsTheLastMessagesOfAStream() throws Exception {
+        try (RawHttp2 raw = new RawHttp2(port.portNumber)) {
+            raw.send(RawHttp2.headers(1, Rpc.LEASE_KEEP_ALIVE.path().toString()));
+            Served served = port.nextCall();
+            var _ = port.port.drain();
+            raw.next(RawHttp2.GOAWAY);
+            LeaseId last = LeaseId.newBuilder().setID(7).build();
+
+            port.run(() -> {
+                served.call.send(last);
+                port.port.close();
+            });
+
+            assertThat(raw.next(RawHttp2.DATA).payload().array()).isEqualTo(framed(0, last.toByteArray()));
+        }
     }
 
     @Test
