@@ -26,16 +26,6 @@ import java.util.function.Function;
  * corrupt file never replaces an earlier backup.
  */
 public final class BackupOutput implements BackupTarget {
-
-    /**
-     * The backup is synced in pieces, because one large fsync at the end would stall a node on the same disk. They grow
-     * between these sizes while their fsyncs are quick.
-     */
-    private static final int PIECE_BYTES_MIN = 256 << 10;
-
-    private static final int PIECE_BYTES_MAX = 4 << 20;
-    private static final long QUICK_SYNC_NANOS = 5_000_000;
-
     static final String TEMPORARY_PREFIX = ".tenure-backup-";
 
     private final Function<BackupHeader, Path> naming;
@@ -43,9 +33,8 @@ public final class BackupOutput implements BackupTarget {
     private final Consumer<String> warnings;
     private final Path temporary;
     private final FileChannel file;
+    private final SyncedPieces pieces;
     private long headerBytes;
-    private long unsyncedBytes;
-    private int pieceBytes = PIECE_BYTES_MIN;
 
     /** Null until the download begins. */
     private Path target;
@@ -81,6 +70,7 @@ public final class BackupOutput implements BackupTarget {
         }
         temporary.toFile().deleteOnExit();
         file = FileChannel.open(temporary, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        pieces = new SyncedPieces(() -> file.force(false), System::nanoTime);
     }
 
     @Override
@@ -106,14 +96,7 @@ public final class BackupOutput implements BackupTarget {
         ByteBuffer bytes = part.asReadOnlyByteBuffer();
         try {
             while (bytes.hasRemaining()) {
-                unsyncedBytes += file.write(bytes);
-            }
-            if (unsyncedBytes >= pieceBytes) {
-                long startNanos = System.nanoTime();
-                file.force(false);
-                boolean wasQuick = System.nanoTime() - startNanos < QUICK_SYNC_NANOS;
-                pieceBytes = Math.clamp(wasQuick ? 2 * pieceBytes : pieceBytes / 2, PIECE_BYTES_MIN, PIECE_BYTES_MAX);
-                unsyncedBytes = 0;
+                pieces.onWritten(file.write(bytes));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -18,15 +18,18 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code kv backup} does about a node that misbehaves. */
+/** What {@code kv backup} does about a node that misbehaves, and about a slow disk. */
 @Timeout(300)
 final class BackupTest {
     private static final long ACKNOWLEDGED = 10;
@@ -68,6 +71,27 @@ final class BackupTest {
         assertThat(pipe.toString(StandardCharsets.UTF_8))
                 .containsOnlyOnce("tenure-backup")
                 .doesNotContain("\nend ");
+    }
+
+    @Test
+    void theSyncedPiecesGrowWhileTheirSyncsAreQuickAndShrinkOtherwise() throws IOException {
+        List<Integer> piecesKib = new ArrayList<>();
+        AtomicInteger unsyncedKib = new AtomicInteger();
+        AtomicLong nowNanos = new AtomicLong();
+        SyncedPieces pieces = new SyncedPieces(
+                () -> {
+                    piecesKib.add(unsyncedKib.getAndSet(0));
+                    nowNanos.addAndGet(
+                            Duration.ofMillis(piecesKib.size() < 6 ? 1 : 20).toNanos());
+                },
+                nowNanos::get);
+
+        for (int kib = 0; kib < 16 << 10; kib++) {
+            unsyncedKib.incrementAndGet();
+            pieces.onWritten(1 << 10);
+        }
+
+        assertThat(piecesKib).containsExactly(256, 512, 1024, 2048, 4096, 4096, 2048, 1024, 512, 256, 256, 256);
     }
 
     private static BackupReply.Builder snapshot(long index) {
