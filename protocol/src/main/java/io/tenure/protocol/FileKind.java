@@ -23,9 +23,7 @@ public enum FileKind {
             "looks like a snapshot of Consul; restore it into Consul, and run: consul kv export | kv import -"),
     TAR("[^\\x00]{1,99}\\x00{4}.*(?<=^.{257})ustar", "is a tar archive; extract the file from it first"),
     /** The magic number of bbolt follows the header of the first page. */
-    ETCD_SNAPSHOT(
-            "\\x00{8}.{8}\\xed\\xda\\x0c\\xed",
-            "looks like a snapshot of etcd, which 'tenure restore' and 'tenure verify' read from a file, but not from a pipe"),
+    ETCD_SNAPSHOT("\\x00{8}.{8}\\xed\\xda\\x0c\\xed", "looks like a snapshot of etcd, which 'tenure restore' reads"),
     REDIS_RDB(
             "REDIS\\d{4}|VALKEY\\d{3}",
             "looks like an RDB file of Redis; load it into a Redis server, and use 'kv import --from-redis'"),

@@ -64,6 +64,11 @@ public final class BackupFile {
 
     /** A file of another known kind may well be intact. */
     private BackupHeader parseHeader(byte[] start) {
+        if (stream != null && FileKind.ETCD_SNAPSHOT.matches(start)) {
+            throw new StorageException(
+                    path
+                            + " looks like a snapshot of etcd, which 'tenure restore' and 'tenure verify' read from a file, but not from a pipe");
+        }
         try {
             return BackupHeader.parse(start);
         } catch (IllegalArgumentException e) {

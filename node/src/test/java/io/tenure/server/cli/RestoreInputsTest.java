@@ -8,6 +8,7 @@ import io.tenure.cli.KvRun;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.config.Settings;
+import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.replica.backup.EtcdSnapshotTarget;
 import io.tenure.server.ClusterWithPorts;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups and settings that come through pipes, and backups that do not match the settings. */
 @Tag("full")
@@ -179,6 +182,41 @@ final class RestoreInputsTest {
         assertThat(tenure("restore", "--conf", file.toString(), settings("").toString()))
                 .isEqualTo(Main.REFUSED);
         assertThat(printed).contains("looks like a backup");
+    }
+
+    @Test
+    void onlyASnapshotOfEtcdThatComesThroughAPipeGetsAMessageAboutPipes() throws Exception {
+        byte[] start = Arrays.copyOf(EtcdSnapshotTarget.sample(), 4096);
+        String snapshot = Files.write(directory.resolve("etcd.db"), start).toString();
+        String settings = settings("").toString();
+
+        assertThat(tenure("restore", "--conf", snapshot, settings)).isEqualTo(Main.REFUSED);
+        assertThat(printed)
+                .contains("looks like a snapshot of etcd", "allowed: a settings file")
+                .doesNotContain("a pipe");
+
+        assertThat(tenure("restore", "--conf", settings, pipeOf(start))).isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("looks like a snapshot of etcd", "not from a pipe");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMoveThatKeepsEtcdsCaRemindsOfItsRevocationListUnlessOneIsSet(boolean hasList) throws Exception {
+        Path snapshot = Files.write(directory.resolve("etcd.db"), EtcdSnapshotTarget.sample());
+        TestCertificates certificates = new TestCertificates(directory.resolve("certs"), "new");
+        var _ = certificates.node();
+        Files.writeString(directory.resolve("crl.pem"), certificates.revoke());
+        Path settings = settings("security: {ca: certs/ca.pem, certificate: certs/node.pem, key: certs/node.key,"
+                + " etcdCa: certs/ca.pem, etcdCertificate: certs/node.pem, etcdKey: certs/node.key"
+                + (hasList ? ", crl: crl.pem}" : "}"));
+
+        assertThat(tenure("restore", "--conf", settings.toString(), snapshot.toString()))
+                .as(printed)
+                .isZero();
+
+        assertThat(printed.contains("name that file in security.crl"))
+                .as(printed)
+                .isEqualTo(!hasList);
     }
 
     @Test
