@@ -434,6 +434,14 @@ class KvTest {
     }
 
     @Test
+    void statusShowsAMemberWithoutATermAsWaiting() {
+        cluster.leader = -1;
+        cluster.term = -1;
+        kv("status");
+        assertThat(out.toString()).containsPattern("\n0 +\\S+ +WAITING +- +- ").doesNotContain("FOLLOWER");
+    }
+
+    @Test
     void statusOfAnUnreachableClusterExitsWith2() {
         for (int node = 0; node < 3; node++) {
             cluster.kill(node);

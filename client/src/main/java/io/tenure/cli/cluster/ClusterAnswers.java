@@ -205,6 +205,11 @@ final class ClusterAnswers {
         return report.leaseLeftMillis() < 0 ? Optional.empty() : Optional.of(report.leaseLeftMillis());
     }
 
+    /** A node without a term, such as one whose disk was wiped, has never followed a leader. */
+    private static String role(ClusterStatus.Report report) {
+        return report.term() < 0 && report.role().equals("FOLLOWER") ? "WAITING" : report.role();
+    }
+
     private static void printTable(PrintWriter out, ClusterStatus status) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(COLUMNS);
@@ -214,8 +219,8 @@ final class ClusterAnswers {
                     .map(report -> List.of(
                             id,
                             node.address(),
-                            report.role(),
-                            String.valueOf(report.term()),
+                            role(report),
+                            report.term() < 0 ? "-" : String.valueOf(report.term()),
                             report.leader() < 0 ? "-" : String.valueOf(report.leader()),
                             lease(report).map(millis -> millis + " ms").orElse("-"),
                             report.timing().map(ClusterAnswers::timing).orElse("-"),
