@@ -265,6 +265,27 @@ class TenureClientTest {
     }
 
     @Test
+    void aFailureCountsTheTimeThatACallHasWaitedForTheClientsThread() {
+        Duration timeout = Duration.ofMillis(100);
+        replaceClient(timeout, timeout);
+        cluster.leader = -1;
+
+        CompletableFuture<?> late = client.setAsync("a", "1").exceptionallyCompose(failure -> {
+            var queued = client.setAsync("a", "2");
+            // This blocks the client's thread, so that the call's timeout is over before it starts.
+            new CompletableFuture<>()
+                    .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            return queued;
+        });
+
+        assertThat(late)
+                .failsWithin(FakeCluster.TIMEOUT)
+                .withThrowableThat()
+                .withMessageMatching("(?s).*gave up after \\d{3,} ms.*");
+    }
+
+    @Test
     void aBlockingCallInACallbackIsRefused() {
         // The response waits for the callback, which would otherwise run on this thread.
         CompletableFuture<ClientReply.Builder> attached = new CompletableFuture<>();
