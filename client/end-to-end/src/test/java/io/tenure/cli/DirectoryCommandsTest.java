@@ -10,6 +10,7 @@ import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.command.FileNames;
+import io.tenure.protocol.Limits;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.Await;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -115,6 +117,17 @@ final class DirectoryCommandsTest {
         assertThat(keys()).isEmpty();
         assertThat(importFiles("--in-parts").err()).containsOnlyOnce("partial state");
         assertThat(keys()).hasSize(2);
+    }
+
+    /** Each key with a TTL that is kept needs two conditions, and the last range needs one. */
+    @Test
+    void aDryRunPredictsTheRefusalOfTooManyConditions() throws IOException {
+        client.execute(Transaction.of(IntStream.range(0, Limits.STEPS_MAX / 2)
+                .mapToObj(number -> Step.set(prefix + number, "").expiringIn(Duration.ofHours(1)))
+                .toList()));
+        write("file", "1");
+
+        assertThat(importFiles("--prune", "--dry-run").err()).contains("--in-parts", "nothing was imported");
     }
 
     @Test

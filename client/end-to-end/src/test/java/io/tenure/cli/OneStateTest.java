@@ -397,6 +397,9 @@ final class OneStateTest {
         Files.writeString(files.resolve("x"), "new");
         client.set("a/x", "new");
 
+        assertThat(kv("import", "--dir=" + files, "--prefix=a/", "--prune", "--dry-run")
+                        .err())
+                .contains("--in-parts");
         KvRun refused = kv("import", "--dir=" + files, "--prefix=a/", "--prune");
 
         assertThat(refused.err()).contains("10000 keys", "--in-parts", "nothing was imported");

@@ -108,7 +108,7 @@ public final class DirectoryImport {
                 hosts = new HostWait(kv, client, prefix.toStringUtf8(), options.reportPrefix);
             }
             compare();
-            if (!fitsOneTransaction(differences)) {
+            if (!fitsOneTransaction(differences) || (isDryRun && !guardsFitOneTransaction())) {
                 useParts("");
             } else if (!undoFitsOneTransaction()) {
                 kv.err()
@@ -262,6 +262,26 @@ public final class DirectoryImport {
                 .mapToLong(each -> each.key().size() + each.newBytes())
                 .sum();
         return part.size() <= Limits.ATOMIC_KEYS_MAX && bytes <= limits.valueBytesMax() + Limits.KEY_BYTES_MAX;
+    }
+
+    /** Predicts whether the cluster accepts the conditions of {@link #guarded}. A real import finds out by trying. */
+    private boolean guardsFitOneTransaction() {
+        if (differences.isEmpty()) {
+            return true;
+        }
+        int conditions = unchanged();
+        int keysInRanges = 0;
+        if (options.prunes) {
+            List<ByteString> kept = stored.values.keySet().stream()
+                    .filter(key -> !files.containsKey(key) && !allDifferences.containsKey(MapKey.of(key)))
+                    .toList();
+            int ranges = kept.size() + 1;
+            int prunings = keys(Kind.DELETE).size()
+                    + (int) kept.stream().filter(key -> !isSpared(key)).count();
+            conditions += ranges + prunings;
+            keysInRanges = stored.values.size() - kept.size();
+        }
+        return conditions <= Limits.STEPS_MAX && keysInRanges <= Limits.ATOMIC_KEYS_MAX;
     }
 
     private boolean undoFitsOneTransaction() {
