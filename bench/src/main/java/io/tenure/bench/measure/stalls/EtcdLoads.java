@@ -1,5 +1,11 @@
 package io.tenure.bench.measure.stalls;
 
+import java.util.concurrent.CountDownLatch;
+import io.tenure.api.etcd.proto.WatchResponse;
+import io.tenure.api.etcd.proto.WatchRequest;
+import io.tenure.api.etcd.client.GrpcStream;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.CallOptions;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
@@ -32,6 +38,8 @@ final class EtcdLoads {
     private static final int DELETED_VALUE_BYTES = 10_000;
     private static final int LEASES = 1_000;
     private static final int TXNS_PER_LEASE = 1_000 / OPERATIONS;
+    private static final int WATCHES_OF_STREAM = 100_000;
+    private static final int CALLS_OF_CONNECTION = 10_000;
     private static final int EXPIRING_SECONDS = 20;
 
     /** On a slow machine, the last revocations would find that shorter leases have expired. */
@@ -68,6 +76,8 @@ final class EtcdLoads {
                 alone("etcd-delete-10000", EtcdLoads::deleteLargeValues),
                 alone("etcd-revoke-leases", etcd -> endLeases(etcd, true)),
                 alone("etcd-expire-leases", etcd -> endLeases(etcd, false)),
+                alone("etcd-watches-100000", etcd -> watchAndDisconnect(etcd, 1, WATCHES_OF_STREAM)),
+                alone("etcd-streams-10000", etcd -> watchAndDisconnect(etcd, CALLS_OF_CONNECTION, 1)),
                 new Load(
                         "etcd-sort-million",
                         both("", FEW, etcd -> etcd.await(Rpc.RANGE, sort)).groups(),
@@ -132,6 +142,27 @@ final class EtcdLoads {
                         .getCount()
                 > 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+        }
+    }
+
+    /** Watches a key for each number, as a proxy does for its clients, and then drops the connection. */
+    private static void watchAndDisconnect(EtcdSender etcd, int streams, int watchesOfStream) {
+        CountDownLatch created = new CountDownLatch(streams * watchesOfStream);
+        try (GrpcClient client = etcd.connect()) {
+            for (int stream = 0; stream < streams; stream++) {
+                GrpcStream<WatchRequest, WatchResponse> call =
+                        client.open(Rpc.WATCH, CallOptions.NONE, _ -> created.countDown());
+                for (int watch = 0; watch < watchesOfStream; watch++) {
+                    WatchRequest.Builder request = WatchRequest.newBuilder();
+                    request.getCreateRequestBuilder().setKey(copyFromUtf8("watched/" + stream + "/" + watch));
+                    call.send(request.build());
+                }
+            }
+            if (!created.await(Stalls.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IllegalStateException(created.getCount() + " watches were not created");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

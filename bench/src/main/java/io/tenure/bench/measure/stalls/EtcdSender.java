@@ -20,12 +20,14 @@ final class EtcdSender implements RequestSender {
 
     private static final CallOptions PATIENT = CallOptions.NONE.withTimeout(Stalls.TIMEOUT);
 
+    private final String address;
     private final GrpcClient etcd;
     private final Round round;
     private boolean isClosed;
 
     private EtcdSender(int port, Round round) {
-        etcd = GrpcClient.to("127.0.0.1:" + port);
+        address = "127.0.0.1:" + port;
+        etcd = GrpcClient.to(address);
         this.round = round;
     }
 
@@ -44,6 +46,11 @@ final class EtcdSender implements RequestSender {
             }
             throw new IllegalStateException("the benchmark sent an invalid request: " + e.getCause(), e);
         }
+    }
+
+    /** Opens another connection to the same node. The caller closes it. */
+    GrpcClient connect() {
+        return GrpcClient.to(address);
     }
 
     <Q extends MessageLite, R> R await(Rpc<Q, R> rpc, Q request) throws IOException {
