@@ -91,27 +91,23 @@ final class FieldDecoder {
      * Like {@link #decode}, for the characters after the mark of a {@link Base64Field}. It pauses only between blocks.
      */
     int decodeBase64(byte[] line, int from, int pauseAt, int end) {
+        blocks = blocks == null ? new Base64Blocks() : blocks;
         int at = from;
-        int blockEnd = at;
-        while (at == blockEnd && at < pauseAt) {
-            int blockStart = at;
-            blockEnd = at + Math.min(end - at, Base64Field.BLOCK_CHARS);
-            reserve(blockEnd - at + Base64Field.SPARE_BYTES);
-            at = decodeWholeBlock(line, blockStart, blockEnd)
-                    ? blockEnd
-                    : Base64Field.decode(line, blockStart, blockEnd, end, bytes, size);
-            size += Base64Field.decodedLength(line, blockStart, at);
+        int stepChars = Base64Blocks.CHARS;
+        while (at < pauseAt && line[at] != ' ') {
+            int to = LineFormat.endOfField(line, at, at + Math.min(end - at, stepChars));
+            reserve(to - at);
+            int length = blocks.decode(line, at, to, to == end || line[to] == ' ', bytes, size);
+            if (length != LineFormat.INVALID) {
+                size += length;
+                at = to;
+            } else if (stepChars > Base64Blocks.GROUP_CHARS) {
+                stepChars = Base64Blocks.GROUP_CHARS; // This finds the column for the error.
+            } else {
+                break;
+            }
         }
         return at;
-    }
-
-    /** It first looks for the end of the field, at which the JDK would throw. */
-    private boolean decodeWholeBlock(byte[] line, int from, int to) {
-        if (to - from < Base64Field.BLOCK_CHARS || LineFormat.endOfField(line, from, to) < to) {
-            return false;
-        }
-        blocks = blocks == null ? new Base64Blocks() : blocks;
-        return blocks.decode(line, from, bytes, size);
     }
 
     private int decodeChunk(byte[] line, int from, int chunkEnd, int end) {

@@ -68,11 +68,8 @@ final class ValueEncoder {
     }
 
     private int encodeBlock(byte[] source) {
-        if (end - at < Base64Field.BLOCK_BYTES) {
-            return Base64Field.encodeRest(source, at, end, target);
-        }
         blocks = blocks == null ? new Base64Blocks() : blocks;
-        return blocks.encode(source, at, target);
+        return blocks.encode(source, at, end, target);
     }
 
     private boolean hasGrownTooMuch() {

@@ -55,7 +55,7 @@ final class ValueFormsTest {
     void valuesRoundTripAtEveryBoundaryOfAnEncodingBlockOrStep() {
         for (int blocks : new int[] {1, 32}) {
             for (int extra = -12; extra <= 4; extra++) {
-                byte[] value = new byte[blocks * Base64Field.BLOCK_BYTES + extra];
+                byte[] value = new byte[blocks * Base64Blocks.BYTES + extra];
                 random.nextBytes(value);
                 assertThat(check(value)).isTrue();
             }
@@ -122,15 +122,15 @@ final class ValueFormsTest {
 
     @Test
     void base64PaddingIsRefusedAtTheEndOfAnInnerBlock() {
-        assertRefused("SET k " + base64(new byte[Base64Field.BLOCK_BYTES - 1]) + "AAAA");
+        assertRefused("SET k " + base64(new byte[Base64Blocks.BYTES - 1]) + "AAAA");
     }
 
     @ParameterizedTest
     @ValueSource(chars = {'=', '_', '\\', '\0'})
     void aForeignCharacterInAWholeBlockIsRefusedAtItsGroup(char foreign) {
-        String line = "SET k " + base64(new byte[3 * Base64Field.BLOCK_BYTES]) + " 1\n";
+        String line = "SET k " + base64(new byte[3 * Base64Blocks.BYTES]) + " 1\n";
         int first = "SET k \\b".length();
-        for (int at = 0; at < 2 * Base64Field.BLOCK_CHARS; at += 31) {
+        for (int at = 0; at < 2 * Base64Blocks.CHARS; at += 31) {
             byte[] bytes = line.getBytes(UTF_8);
             bytes[first + at] = (byte) foreign;
             assertThatThrownBy(() -> parser.parse(entry(bytes)))
@@ -194,7 +194,7 @@ final class ValueFormsTest {
             steps++;
         }
         parser.parse(entry);
-        assertThat(entry.length() / steps).isLessThan(LineParser.STEP_BYTES + 2 * Base64Field.BLOCK_CHARS);
+        assertThat(entry.length() / steps).isLessThan(LineParser.STEP_BYTES + 2 * Base64Blocks.CHARS);
     }
 
     private static Entry entry(byte[] line) {
