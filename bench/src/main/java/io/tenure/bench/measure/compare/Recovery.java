@@ -115,6 +115,10 @@ final class Recovery {
         List<String> kv = cluster.store() == Store.TENURE
                 ? Programs.kvLauncher("--cluster", cluster.addresses(), "backup", file)
                 : etcdctl;
+        if (cluster.store() == Store.TENURE) {
+            // The first kv command of a user also creates its class data archive.
+            cpuSecondsOf(Programs.kvLauncher("--cluster", cluster.addresses(), "status"));
+        }
         time("`kv backup`, beside etcdctl", () -> cpuSecondsOf(kv));
     }
 
