@@ -6,6 +6,7 @@ import io.tenure.cli.keys.AskOption;
 import io.tenure.cli.keys.LockCommand;
 import io.tenure.cli.members.MembersCommand;
 import io.tenure.cli.terminal.CommandHints;
+import io.tenure.client.CallInterruptedException;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
@@ -45,6 +46,10 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         if (failure instanceof NotDoneException notDone) {
             String advice = notDone.isLeaderMissing() ? "; run 'kv health' for the next step" : "";
             line.getErr().println(message + advice + connection.origin());
+            return ExitCode.NOT_DONE;
+        }
+        if (failure instanceof CallInterruptedException) {
+            line.getErr().println(message + connection.origin());
             return ExitCode.NOT_DONE;
         }
         if (failure instanceof DeniedException) {

@@ -1,11 +1,11 @@
 package io.tenure.client;
 
 /**
- * The request had no effect, because it breaks the rule or limit that the message names. Correct it before you send it
- * again.
+ * The request had no effect, and repeating it unchanged does not help. Usually it breaks the rule or limit that the
+ * message names. The subclasses report the other causes.
  */
 public sealed class InvalidRequestException extends TenureException
-        permits DeniedException, HistoryUnavailableException {
+        permits CallInterruptedException, DeniedException, HistoryUnavailableException {
     private static final long serialVersionUID = 1L;
 
     InvalidRequestException(String message, int node, long term) {

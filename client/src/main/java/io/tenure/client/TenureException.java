@@ -17,6 +17,16 @@ public abstract sealed class TenureException extends RuntimeException
         this.term = term;
     }
 
+    /**
+     * Returns whether an interrupt has ended the call. This is then a {@link CallInterruptedException}, or an
+     * {@link OutcomeUnknownException} if the call may have taken effect. The thread's interrupt flag stays set.
+     */
+    public boolean isInterrupted() {
+        return this instanceof CallInterruptedException
+                || getCause() instanceof InterruptedException
+                || (getCause() instanceof TenureException cause && cause.isInterrupted());
+    }
+
     /** Returns the ID of the node that responded last, or -1 if none responded. */
     public int node() {
         return node;

@@ -231,7 +231,7 @@ public final class Users {
         }
 
         private TenureException explained(TenureException failure) {
-            boolean hasWaited = !waitingFor.isEmpty() && loop.now() >= deadlineNanos;
+            boolean hasWaited = !failure.isInterrupted() && !waitingFor.isEmpty() && loop.now() >= deadlineNanos;
             String reason = hasWaited
                     ? "the time limit ended, because " + waitingFor
                     : failure.getMessage().replaceFirst("^(not done|outcome unknown): ", "");

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.tenure.client.CallInterruptedException;
 import io.tenure.client.KeyRange;
-import io.tenure.client.NotDoneException;
-import io.tenure.client.TenureException;
 import io.tenure.client.recipes.Election;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.client.recipes.Registry;
 import io.tenure.transport.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,7 @@ final class RecipeCleanupTest extends SingleNode {
         }
         assertThat(alive.claim("last", "me")).isPresent();
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> alive.claim("never", "me")).isInstanceOf(NotDoneException.class);
+        assertThatThrownBy(() -> alive.claim("never", "me")).isInstanceOf(CallInterruptedException.class);
         alive.close();
         assertThat(Thread.interrupted()).isTrue();
         assertThat(keys(KeyRange.all())).isEmpty();
@@ -61,7 +61,7 @@ final class RecipeCleanupTest extends SingleNode {
                                 recipe.call().close();
                             }
                         }))
-                        .isInstanceOf(TenureException.class);
+                        .isInstanceOf(CallInterruptedException.class);
                 return Thread.interrupted();
             });
             Thread thread = started.get();
@@ -71,6 +71,22 @@ final class RecipeCleanupTest extends SingleNode {
             assertThat(keptFlag.get()).isTrue();
             Await.until("no key is left", () -> keys(KeyRange.all()).equals(List.of("taken")));
         }
+    }
+
+    @Test
+    void aCampaignThatTimesOutLeavesNoCandidate() throws Exception {
+        Election election = new Election(keepAlive(client, LONG), "leader");
+        HeldKey first = election.campaign("first", Duration.ZERO).orElseThrow();
+
+        assertThat(election.campaign("impatient", Duration.ZERO)).isEmpty();
+        assertThat(election.campaign("late", Duration.ofMillis(300))).isEmpty();
+
+        Await.until("only the leader is left", () -> keys(KeyRange.all()).equals(List.of("leader")));
+        Future<HeldKey> next = inThread(() -> election.campaign("next", LONG).orElseThrow());
+        awaitWaiters(1);
+        first.close();
+        assertThat(next.get().isHeld()).isTrue();
+        assertThat(election.leader()).contains("next");
     }
 
     @Test

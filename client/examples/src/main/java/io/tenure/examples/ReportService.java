@@ -1,9 +1,9 @@
 package io.tenure.examples;
 
+import io.tenure.client.CallInterruptedException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.TenureClient;
-import io.tenure.client.TenureException;
 import io.tenure.client.recipes.CachedView;
 import io.tenure.client.recipes.Election;
 import io.tenure.client.recipes.HeldKey;
@@ -46,13 +46,8 @@ public final class ReportService {
                     lead(client, settings, leadership);
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException | CallInterruptedException e) {
             service.interrupt();
-        } catch (TenureException e) {
-            // An interrupt ends a waiting call of the SDK with this exception.
-            if (!service.isInterrupted()) {
-                throw e;
-            }
         } finally {
             closed.countDown();
         }

@@ -5,6 +5,7 @@ import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.common.TimeConverter;
 import io.tenure.cli.terminal.StopSignals;
 import io.tenure.cli.terminal.Watchdog;
+import io.tenure.client.CallInterruptedException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
@@ -127,7 +128,7 @@ public final class LockCommand extends Subcommand {
         Optional<HeldKey> held = Optional.empty();
         try {
             held = signals.interrupting(() -> lock.acquire(wait));
-        } catch (NotDoneException | OutcomeUnknownException e) {
+        } catch (CallInterruptedException | NotDoneException | OutcomeUnknownException e) {
             if (!signals.hasArrived()) {
                 kv.printError("the lock could not be acquired, so the command was not run: " + e.getMessage());
                 return ExitCode.NOT_DONE;

@@ -23,13 +23,17 @@ public final class Counter {
      * of this process may have used up the timeout.
      *
      * @throws IllegalStateException if the key's value is not an integer, or the sum overflows
-     * @throws OutcomeUnknownException if the outcome is still unknown; retry later with {@link TenureClient#ask}
+     * @throws OutcomeUnknownException if the outcome is still unknown, or an interrupt has ended the wait for it; retry
+     *     later with {@link TenureClient#ask}
      */
     public long add(long amount) {
         WriteResult result;
         try {
             result = client.add(key, amount);
         } catch (OutcomeUnknownException e) {
+            if (e.isInterrupted()) {
+                throw e;
+            }
             result = client.ask(e.requestId().orElseThrow(() -> e));
         }
         if (!result.held()) {

@@ -4,6 +4,7 @@ import io.tenure.client.KeyRange;
 import io.tenure.client.TenureException;
 import io.tenure.client.Watch;
 import io.tenure.client.driver.ClientLog;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
@@ -29,18 +30,33 @@ public final class Election {
      * elected in the order of their arrival. The candidate leads until {@link HeldKey#ended} completes. Close the key
      * to resign. Once the {@link KeepAlive} has worked, a failed certificate check is retried too.
      *
-     * @throws io.tenure.client.TenureException if the thread is interrupted, whose flag stays set, the client is
-     *     denied, or the key or name is too long
+     * @throws io.tenure.client.CallInterruptedException if the thread is interrupted
+     * @throws io.tenure.client.TenureException if the client is denied, or the key or name is too long
      * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
      */
     public HeldKey campaign(String candidate) {
+        return campaign(candidate, ChronoUnit.FOREVER.getDuration()).orElseThrow();
+    }
+
+    /**
+     * Like {@link #campaign(String)}, but the result is empty if this candidate is not the leader when {@code patience}
+     * ends. The candidate has then left the election. The call may return as late as {@link FencedLock#acquire} does.
+     *
+     * @param patience the maximum time to wait. If it is zero or negative, the candidate wins only if nobody leads now.
+     * @throws io.tenure.client.CallInterruptedException if the thread is interrupted
+     * @throws io.tenure.client.TenureException if the cluster is unreachable when the wait ends, the client is denied,
+     *     or the key or name is too long
+     * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
+     */
+    public Optional<HeldKey> campaign(String candidate, Duration patience) {
         FencedLock lock = new FencedLock(keepAlive, key, candidate);
+        KeyWait wait = new KeyWait(keepAlive, patience);
         boolean isCheckFailing = false;
         while (true) {
             try {
-                return lock.acquire(ChronoUnit.FOREVER.getDuration()).orElseThrow();
+                return lock.acquire(wait.remaining());
             } catch (TenureException e) {
-                if (!keepAlive.hasWorked || !KeepAlive.isCertificateFailure(e)) {
+                if (!keepAlive.hasWorked || !KeepAlive.isCertificateFailure(e) || wait.isOver()) {
                     throw e;
                 }
                 if (!isCheckFailing) {

@@ -59,8 +59,8 @@ public final class FencedLock {
      *
      * @param patience the maximum time to wait. If it is zero or negative, this method behaves like
      *     {@link #tryAcquire}.
-     * @throws io.tenure.client.TenureException if the cluster is unreachable when the wait ends, or the thread is
-     *     interrupted
+     * @throws io.tenure.client.CallInterruptedException if the thread is interrupted
+     * @throws io.tenure.client.TenureException if the cluster is unreachable when the wait ends
      * @throws io.tenure.client.DeniedException as soon as the client is denied
      * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
      */

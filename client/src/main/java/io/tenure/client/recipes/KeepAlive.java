@@ -1,9 +1,9 @@
 package io.tenure.client.recipes;
 
+import io.tenure.client.CallInterruptedException;
 import io.tenure.client.ClientInternals;
 import io.tenure.client.Condition;
 import io.tenure.client.DeniedException;
-import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
@@ -122,6 +122,9 @@ public final class KeepAlive implements AutoCloseable {
             // late.
             boolean wasSlow = clock.nowNanos() - sentNanos > renewals.periodNanos;
             return (wasSlow ? renewFirst(made, value) : Optional.of(made)).filter(this::keep);
+        } catch (OutcomeUnknownException e) {
+            // The claim is being undone, so an interrupted caller has no outcome to ask for.
+            throw e.isInterrupted() ? new CallInterruptedException() : e;
         } finally {
             cleanup.finish(work);
         }
@@ -177,7 +180,7 @@ public final class KeepAlive implements AutoCloseable {
             throw closed();
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw new NotDoneException("not done: the thread was interrupted");
+            throw new CallInterruptedException();
         }
     }
 

@@ -40,7 +40,12 @@ final class KeyWait {
     }
 
     boolean isOver() {
-        return Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience.get()) >= 0;
+        return !remaining().isPositive();
+    }
+
+    Duration remaining() {
+        Duration whole = patience.get();
+        return whole.isPositive() ? whole.minusNanos(System.nanoTime() - startNanos) : Duration.ZERO;
     }
 
     /**
@@ -58,10 +63,7 @@ final class KeyWait {
                 hasFailed = false;
             } catch (NotDoneException | OutcomeUnknownException e) {
                 boolean isClusterGone = e instanceof NotDoneException notDone && notDone.isClusterGone();
-                if (KeepAlive.isDenial(e)
-                        || isClusterGone
-                        || isOver()
-                        || Thread.currentThread().isInterrupted()) {
+                if (KeepAlive.isDenial(e) || isClusterGone || isOver()) {
                     throw e;
                 }
                 if (!hasFailed && !keepAlive.isClosed()) {

@@ -4,7 +4,8 @@
  *
  * <p>Their methods block, and throw the same exceptions as the client. Any thread may call them except the client's own
  * callback thread, where only {@code close} is allowed. An interrupt ends a wait with a
- * {@link io.tenure.client.TenureException}, keeps the thread's interrupt flag set, and leaves no key behind.
+ * {@link io.tenure.client.CallInterruptedException}, keeps the thread's interrupt flag set, and leaves no key behind.
+ * Only a {@link Counter} can be left with an unknown outcome.
  *
  * <p>{@code close} also works on an interrupted thread, and waits for its deletion for up to the client's timeout. In
  * an outage, only the first {@code close} waits that long. A failed deletion is retried while the {@link KeepAlive} is

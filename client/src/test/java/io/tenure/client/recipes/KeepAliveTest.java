@@ -3,8 +3,8 @@ package io.tenure.client.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.client.CallInterruptedException;
 import io.tenure.client.FakeCluster;
-import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
@@ -76,7 +76,7 @@ final class KeepAliveTest {
                 return held();
             };
 
-            assertThatThrownBy(() -> keepAlive.claim("lock", "mine")).isInstanceOf(OutcomeUnknownException.class);
+            assertThatThrownBy(() -> keepAlive.claim("lock", "mine")).isInstanceOf(CallInterruptedException.class);
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(deletion.get(30, TimeUnit.SECONDS).getConditions(0).getRevision())
