@@ -119,7 +119,6 @@
     <excluded.tags>full,long,measuring</excluded.tags>
     <!-- The classes named *IT that run. They need the packaged jars. -->
     <packaged.tests>GettingStartedIT</packaged.tests>
-    <javadoc.phase>install</javadoc.phase>
     <lint.fail>true</lint.fail>
     <!-- Generated code is not linted. -->
     <errorprone.argument>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.*</errorprone.argument>
@@ -725,14 +724,13 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
-    <!-- The linters, the Javadoc jar and all but the longest tests. With -DskipTests, it still lints the tests. -->
+    <!-- The linters and all but the longest tests. With -DskipTests, it still lints the tests. -->
     <profile>
       <id>full</id>
       <properties>
         <excluded.tags>long,measuring</excluded.tags>
         <packaged.tests>*IT</packaged.tests>
         <maven.test.skip>false</maven.test.skip>
-        <javadoc.phase>verify</javadoc.phase>
       </properties>
       <build>
         <plugins>

@@ -103,6 +103,7 @@
       <directory>../client/examples</directory>
       <outputDirectory>client/examples</outputDirectory>
       <includes>
+        <include>pom.xml</include>
         <include>go/*.go</include>
         <include>javascript/*.mjs</include>
         <include>python/*.py</include>
@@ -110,13 +111,16 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- The source and Javadoc jars stay out, because the modes of their entries depend on the umask. -->
     <fileSet>
-      <directory>../client/target</directory>
+      <directory>../client/examples/src</directory>
+      <outputDirectory>client/examples/src</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- The Maven repository that sdk.xml builds. -->
+    <fileSet>
+      <directory>${project.build.directory}/sdk</directory>
       <outputDirectory>sdk</outputDirectory>
-      <includes>
-        <include>client-${project.version}.jar</include>
-      </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -37,6 +37,20 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- This makes Maven build the test kit first, and adds nothing to the class path. -->
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>testkit</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -147,6 +161,7 @@
                 <mkdir dir="${project.build.directory}/directories/client/examples/python"/>
                 <mkdir dir="${project.build.directory}/directories/conf"/>
                 <mkdir dir="${project.build.directory}/directories/sdk"/>
+                <ant antfile="sdk.xml" inheritRefs="true"/>
 
                 <!-- The archive has its own first page. It is a .txt file here, where its links lead nowhere. -->
                 <property name="pages" location="${project.build.directory}/pages"/>
@@ -165,7 +180,7 @@
                 </replaceregexp>
                 <!-- A link to a file that the archive lacks becomes its path. ArchiveIT checks the other links. -->
                 <replaceregexp flags="g" encoding="UTF-8">
-                  <regexp pattern="!?\[([^\[\]]*)\]\([./]*((?:bench|deploy|node|protocol|client(?!/examples/(?:go|javascript|python)/))/[^)]*)\)"/>
+                  <regexp pattern="!?\[([^\[\]]*)\]\([./]*((?:bench|deploy|node|protocol|client(?!/examples))/[^)]*)\)"/>
                   <substitution expression="\1 (`\2` in the source repository)"/>
                   <fileset refid="markdown"/>
                 </replaceregexp>

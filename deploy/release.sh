@@ -45,8 +45,7 @@ build() { # MAVEN_OPTION...
   deploy/debian/test/check.sh
   deploy/kubernetes/test/lint.sh
   mkdir "$files"
-  cp "deploy/target/tenure-$version.tar.gz"{,.sha256} deploy/target/*.deb \
-    "client/target/client-$version"{,-sources,-javadoc}.jar "client/testkit/target/testkit-$version"{,-sources}.jar "$files"
+  cp "deploy/target/tenure-$version.tar.gz"{,.sha256} deploy/target/*.deb deploy/target/sdk/io/tenure/*/*/*.jar "$files"
   package_chart
   (cd "$files" && sha256sum -- * > ../SHA256SUMS && mv ../SHA256SUMS . && cat SHA256SUMS)
 }

@@ -13,7 +13,16 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
     <tenure.version>0.12.0</tenure.version>
+    <!-- The directory sdk of the unpacked archive. Change it if you copy this project. -->
+    <tenure.sdk>${project.basedir}/../../sdk</tenure.sdk>
   </properties>
+
+  <repositories>
+    <repository>
+      <id>tenure</id>
+      <url>file://${tenure.sdk}</url>
+    </repository>
+  </repositories>
 
   <dependencies>
     <dependency>

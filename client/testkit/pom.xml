@@ -68,7 +68,7 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
-          <!-- The examples are compiled here for the linters. `.ci/check-builds sdk` runs their tests. -->
+          <!-- The examples are compiled here for the linters. `.ci/check-builds archive` runs their tests. -->
           <execution>
             <id>examples</id>
             <goals>
@@ -98,7 +98,12 @@
             <configuration>
               <skip>${shade.skip}</skip>
               <target>
-                <copy file="../../node/target/node.jar" todir="${project.build.outputDirectory}/io/tenure/testkit" overwrite="true"/>
+                <property name="node" location="${project.build.outputDirectory}/io/tenure/testkit/node.jar"/>
+                <delete file="${node}"/>
+                <!-- The kit has no TLS, so it leaves out BoringSSL, which is a fifth of the node. -->
+                <zip destfile="${node}" modificationtime="2026-01-01T00:00:00">
+                  <zipfileset src="../../node/target/node.jar" excludes="META-INF/native/*tcnative*" filemode="644" dirmode="755"/>
+                </zip>
                 <copy todir="${project.build.outputDirectory}" overwrite="true">
                   <fileset dir="../../node/harness/target/classes" includes="**/FreePorts*.class,**/NodeProcess*.class"/>
                 </copy>

@@ -177,7 +177,7 @@ final class ReadmeIT {
     private void checkFirstProgram(Path copy) throws Exception {
         Markdown page = Readme.read("docs/java-sdk.md");
         Files.writeString(copy.resolve("Hello.java"), page.blockAfter("## A first program", "java"));
-        String command = page.blockAfter("Start three local nodes", "sh");
+        String command = page.blockAfter("Start three local nodes", "sh").replace(" lib/", " client/target/");
         Shell shell = Shell.run(copy, scratch.resolve("out"), List.of("bash", "-c", command));
         assertThat(shell.exitCode()).as(shell.output()).isZero();
         assertThat(shell.output().lines()).contains("Hello, Sam");

@@ -55,7 +55,6 @@ final class ArchiveIT {
 
     @Test
     void theArchiveContainsTheDocumentedFiles() throws Exception {
-        String sdk = "sdk/client-" + TenureVersion.current();
         assertThat(List.of(
                         "conf/node0.yaml",
                         "conf/single.yaml",
@@ -70,11 +69,31 @@ final class ArchiveIT {
                         "client/examples/go/report.go",
                         "client/examples/javascript/watch.mjs",
                         "client/examples/python/lock.py",
-                        sdk + ".jar"))
+                        "client/examples/pom.xml"))
                 .allSatisfy(file -> assertThat(home.resolve(file)).isNotEmptyFile());
         assertThat(home.resolve("systemd/tenure@.service"))
                 .content()
                 .contains(" /opt/tenure/bin/tenure $TENURE_ARGUMENTS --conf ");
+    }
+
+    /** {@code .ci/check-builds archive} builds a project against it, but that needs no sources or Javadoc. */
+    @Test
+    void theMavenRepositoryHasSourcesAndJavadoc() throws Exception {
+        assertThat(entries("client", "sources")).contains("io/tenure/client/TenureClient.java");
+        assertThat(entries("client", "javadoc"))
+                .contains("index.html", "io/tenure/client/recipes/Election.html")
+                .noneMatch(name -> name.matches("io/tenure/(cli|client/logic|client/driver)/.*"));
+        assertThat(entries("testkit", "sources")).contains("io/tenure/testkit/TenureCluster.java");
+        assertThat(entries("testkit", "javadoc")).contains("io/tenure/testkit/TenureCluster.html");
+    }
+
+    private static List<String> entries(String artifact, String classifier) throws IOException {
+        Path jar = home.resolve(
+                "sdk/io/tenure/%1$s/%2$s/%1$s-%2$s-%3$s.jar".formatted(artifact, TenureVersion.current(), classifier));
+        assertThat(Path.of(jar + ".sha1")).isNotEmptyFile();
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            return zip.stream().map(ZipEntry::getName).toList();
+        }
     }
 
     @Test
