@@ -1,6 +1,7 @@
 package io.tenure.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyState;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +65,31 @@ final class DeleteAllTest {
         serve(() -> done().setTransaction(changed().setForgotten(true)));
 
         assertThat(deleteAll(cluster.options())).isEqualTo(3);
+    }
+
+    @Test
+    void anInterruptWhileTheCountIsReadDoesNotDenyTheDeletion() {
+        Thread caller = Thread.currentThread();
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        cluster.script = (node, request) -> {
+            if (!request.hasWatch()) {
+                return request.hasTransaction()
+                        ? done().setTransaction(changed().setForgotten(true))
+                        : null;
+            }
+            if (isFirst.getAndSet(false)) {
+                caller.interrupt();
+            }
+            return FakeCluster.SILENCE;
+        };
+
+        Throwable failure = catchThrowable(() -> deleteAll(cluster.options()));
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(failure).isInstanceOfSatisfying(OutcomeUnknownException.class, unknown -> {
+            assertThat(unknown.isInterrupted()).isTrue();
+            assertThat(unknown.requestId()).isPresent();
+        });
     }
 
     @Test
