@@ -156,11 +156,11 @@
             <configuration>
               <skip>${shade.skip}</skip>
               <target>
+                <delete dir="${project.build.directory}/directories"/>
                 <mkdir dir="${project.build.directory}/directories/client/examples/go"/>
                 <mkdir dir="${project.build.directory}/directories/client/examples/javascript"/>
                 <mkdir dir="${project.build.directory}/directories/client/examples/python"/>
                 <mkdir dir="${project.build.directory}/directories/conf"/>
-                <mkdir dir="${project.build.directory}/directories/sdk"/>
                 <ant antfile="sdk.xml" inheritRefs="true"/>
 
                 <!-- The archive has its own first page. It is a .txt file here, where its links lead nowhere. -->

@@ -11,9 +11,12 @@
   <property name="testkit" value="${sdk}/io/tenure/testkit/${project.version}/testkit-${project.version}"/>
   <property name="built.testkit" location="../client/testkit/target/testkit-${project.version}.jar"/>
 
-  <!-- Unlike Maven's jars, these do not depend on the umask. The time has no zone, because a jar stores local time. -->
+  <!--
+    Unlike Maven's jars, these do not depend on the umask. A jar stores local time, and Ant reads only this format as
+    local time, so they do not depend on the time zone either.
+  -->
   <presetdef name="reproducible-jar">
-    <zip modificationtime="2026-01-01T00:00:00"/>
+    <zip modificationtime="01/01/2026 12:00 PM"/>
   </presetdef>
 
   <target name="javadoc">

@@ -101,7 +101,8 @@
                 <property name="node" location="${project.build.outputDirectory}/io/tenure/testkit/node.jar"/>
                 <delete file="${node}"/>
                 <!-- The kit has no TLS, so it leaves out BoringSSL, which is a fifth of the node. -->
-                <zip destfile="${node}" modificationtime="2026-01-01T00:00:00">
+                <!-- deploy/sdk.xml explains the format of the time. -->
+                <zip destfile="${node}" modificationtime="01/01/2026 12:00 PM">
                   <zipfileset src="../../node/target/node.jar" excludes="META-INF/native/*tcnative*" filemode="644" dirmode="755"/>
                 </zip>
                 <copy todir="${project.build.outputDirectory}" overwrite="true">
