@@ -26,14 +26,15 @@ final class NewNodeOptions {
     @Option(
             names = "--region",
             paramLabel = "NAME",
-            description = "The region of this node, for leader placement. Default: that of the member it replaces.")
+            description =
+                    "The region of this node, for leader placement. If it joins as a replacement, the default is that of the old member.")
     private String region;
 
     @Option(
             names = "--priority",
             paramLabel = "N",
             description =
-                    "From 0 to 100. The voter with the highest priority is preferred as the leader. Default: that of the member it replaces, or 0.")
+                    "From 0 to 100. The voter with the highest priority is preferred as the leader. Default: 0, or that of the old member if this node joins as a replacement.")
     private Integer priority;
 
     /** Reads the settings file, with these options in the place of the node's item in {@code members}. */
