@@ -18,17 +18,16 @@ public final class SnapshotCheck {
     private static final int FORMAT_WITH_HIDDEN_KEYS = 6;
 
     /** How the line of each of the etcd port's {@link HiddenKeys} begins, with the line feed before it. */
-    private static final byte[] HIDDEN_LINE =
-            ("\nSET " + "\\xff".repeat(8) + "tenure/").getBytes(StandardCharsets.US_ASCII);
+    private static final String HIDDEN_LINE = "\nSET " + "\\xff".repeat(8) + "tenure/";
+
+    /** A pattern skips ahead by the length of its text, which {@code indexOf} does not. */
+    private static final Pattern HIDDEN = Pattern.compile(HIDDEN_LINE, Pattern.LITERAL);
 
     private final CRC32C checksum = new CRC32C();
     private ByteString head = ByteString.EMPTY;
     private ByteString tail = ByteString.EMPTY;
     private long bytes;
     private long hiddenLines;
-
-    /** How many bytes of {@link #HIDDEN_LINE} the newest bytes match. */
-    private int matchedBytes;
 
     /**
      * What a verified backup contains.
@@ -45,28 +44,20 @@ public final class SnapshotCheck {
     /** Adds the next bytes, and returns the older bytes that they have pushed out of {@link #tail}. */
     public ByteString add(ByteString part) {
         bytes += part.size();
-        countHiddenLines(part.toByteArray());
         head = head.concat(part.substring(0, Math.min(part.size(), EDGE_BYTES - head.size())));
         ByteString all = tail.concat(part);
+        // A match may begin in the older bytes, but one that also ends there was already counted.
+        hiddenLines += countHiddenLines(all.substring(Math.max(0, tail.size() - HIDDEN_LINE.length() + 1)));
         ByteString passed = all.substring(0, Math.max(0, all.size() - EDGE_BYTES));
         passed.asReadOnlyByteBufferList().forEach(checksum::update);
         tail = all.substring(passed.size());
         return passed;
     }
 
-    private void countHiddenLines(byte[] text) {
-        int matched = matchedBytes;
-        for (int at = 0; at < text.length; at++) {
-            while (matched == 0 && at < text.length - 1 && text[at] != '\n') {
-                at++;
-            }
-            matched = text[at] == HIDDEN_LINE[matched] ? matched + 1 : text[at] == '\n' ? 1 : 0;
-            if (matched == HIDDEN_LINE.length) {
-                hiddenLines++;
-                matched = 0;
-            }
-        }
-        matchedBytes = matched;
+    private static long countHiddenLines(ByteString text) {
+        return HIDDEN.matcher(text.toString(StandardCharsets.ISO_8859_1))
+                .results()
+                .count();
     }
 
     /** The newest bytes, which include the last line once all have been added. */

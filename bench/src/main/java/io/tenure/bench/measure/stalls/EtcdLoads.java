@@ -1,14 +1,11 @@
 package io.tenure.bench.measure.stalls;
 
-import java.util.concurrent.CountDownLatch;
-import io.tenure.api.etcd.proto.WatchResponse;
-import io.tenure.api.etcd.proto.WatchRequest;
-import io.tenure.api.etcd.client.GrpcStream;
-import io.tenure.api.etcd.client.GrpcClient;
-import io.tenure.api.etcd.client.CallOptions;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.etcd.client.CallOptions;
+import io.tenure.api.etcd.client.GrpcClient;
+import io.tenure.api.etcd.client.GrpcStream;
 import io.tenure.api.etcd.client.Rpc;
 import io.tenure.api.etcd.proto.DeleteRangeRequest;
 import io.tenure.api.etcd.proto.LeaseGrantRequest;
@@ -17,12 +14,15 @@ import io.tenure.api.etcd.proto.PutRequest;
 import io.tenure.api.etcd.proto.RangeRequest;
 import io.tenure.api.etcd.proto.RequestOp;
 import io.tenure.api.etcd.proto.TxnRequest;
+import io.tenure.api.etcd.proto.WatchRequest;
+import io.tenure.api.etcd.proto.WatchResponse;
 import io.tenure.bench.measure.stalls.Loads.Group;
 import io.tenure.bench.measure.stalls.Loads.Load;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
