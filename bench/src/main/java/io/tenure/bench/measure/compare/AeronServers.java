@@ -127,6 +127,17 @@ final class AeronServers implements Servers {
     }
 
     @Override
+    public void setWaiting(boolean isWaiting) throws IOException, InterruptedException {
+        for (NodeProcess node : nodes()) {
+            if (isWaiting) {
+                node.pause();
+            } else {
+                node.resume();
+            }
+        }
+    }
+
+    @Override
     public boolean isJava() {
         return true;
     }

@@ -72,7 +72,7 @@ public final class CompareCommand implements Callable<Integer> {
               Use an idle machine. The report names the rows in which other processes used
               over 5 %% of a core, but it cannot see disks, other containers or the host.
               The client and the waiting systems share the cores with the measured one.
-              Aeron's threads poll even while it waits. The report says what that costs.
+              Aeron polls while it waits, so it is suspended in others' turns of up to 3 s.
               The median of short turns seldom includes a snapshot, so raise --seconds to
               see those. The loads of --wide leave out the time of the JIT compilers.
               Only Linux shows JIT compilers and other processes, so --wide needs it.

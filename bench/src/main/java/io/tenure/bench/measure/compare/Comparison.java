@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /**
  * Measures rows on several systems. All keep running, and take short turns, because a machine's speed can change by far
@@ -23,6 +24,9 @@ final class Comparison {
     private static final double SETTLED_COMPILER_SHARE_MAX = 0.1;
     private static final double WARM_COMPILER_SHARE_MAX = 0.2;
     private static final double OTHER_CORES_MAX = 0.05;
+
+    /** Aeron's shortest timeout is 5 s. */
+    private static final double SUSPENDED_SECONDS_MAX = 3;
 
     /**
      * How long and how often a comparison measures.
@@ -125,7 +129,7 @@ final class Comparison {
                 && secondsSince(startNanos) < plan.warmupSeconds);
     }
 
-    /** A system that waits takes this CPU time from the one whose turn it is. */
+    /** A system that waits takes this CPU time from the one whose turn it is, unless it is suspended. */
     private void remarkOnRest(Contender system) throws IOException, InterruptedException {
         List<Long> pids = running.get(system).pids();
         CpuReading before = CpuReading.of(pids);
@@ -133,7 +137,7 @@ final class Comparison {
         Await.pause(Duration.ofMillis((long) (1e3 * Math.min(1, plan.seconds))));
         double cores = CpuReading.of(pids).since(before).workNanos() / 1e9 / secondsSince(startNanos);
         if (cores > OTHER_CORES_MAX && systems.size() > 1) {
-            report.remark(system.name() + " used " + Math.round(100 * cores) + " % of a core while it waited");
+            report.remark(system.name() + " used " + Math.round(100 * cores) + " % of a core without any load");
         }
     }
 
@@ -179,7 +183,7 @@ final class Comparison {
             prepared.put(system, new Prepared(traffic, servers.leader()));
         });
         inTurns(row, plan.turns, system -> {
-            Turn turn = Turn.run(clients.get(system), prepared.get(system).traffic, plan.seconds);
+            Turn turn = alone(system, () -> Turn.run(clients.get(system), prepared.get(system).traffic, plan.seconds));
             turn.addTo(report.figures(row.name(), system.name()), row.title(), plan.countsCompilers);
             used.merge(system, turn.servers(), CpuReading.Used::plus);
         });
@@ -199,6 +203,24 @@ final class Comparison {
                 own.getValue().close();
             } catch (IOException e) {
                 report.fail(row.name(), own.getKey().name(), e.getMessage());
+            }
+        }
+    }
+
+    /** Runs a system's turn while the others wait. */
+    private Turn alone(Contender system, Callable<Turn> turn) throws Exception {
+        List<Servers> others = running.keySet().stream()
+                .filter(other -> !other.equals(system) && plan.seconds <= SUSPENDED_SECONDS_MAX)
+                .map(running::get)
+                .toList();
+        try {
+            for (Servers other : others) {
+                other.setWaiting(true);
+            }
+            return turn.call();
+        } finally {
+            for (Servers other : others) {
+                other.setWaiting(false);
             }
         }
     }

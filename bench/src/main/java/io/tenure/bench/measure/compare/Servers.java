@@ -5,6 +5,7 @@ import io.tenure.bench.harness.load.Target;
 import io.tenure.bench.harness.process.NodeProcess;
 import io.tenure.bench.harness.process.ProcessCluster.Leader;
 import java.io.Closeable;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,6 +25,9 @@ interface Servers extends Closeable {
 
     /** Returns the leader and its term, or empty if the system does not tell. */
     Optional<Leader> leader() throws InterruptedException;
+
+    /** Keeps nodes that poll while they wait from using the cores, or lets them go on. Others need not stop. */
+    default void setWaiting(boolean isWaiting) throws IOException, InterruptedException {}
 
     /** Returns the view through etcd's API, which {@link Setup.Ports#OWN} lacks. */
     default EtcdCluster etcd() {

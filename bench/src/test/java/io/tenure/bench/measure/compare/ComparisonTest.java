@@ -68,6 +68,13 @@ final class ComparisonTest {
         }
 
         @Override
+        public void setWaiting(boolean isWaiting) {
+            if (name.equals("b")) {
+                events.add(isWaiting ? "suspend b" : "resume b");
+            }
+        }
+
+        @Override
         public Optional<Leader> leader() {
             return Optional.empty();
         }
@@ -92,7 +99,8 @@ final class ComparisonTest {
     void allSystemsRunAndAlternateAfterAWarmUp() throws Exception {
         run("set1");
 
-        assertThat(String.join(",", events)).isEqualTo("start a,start b,b,a,b,a,a,b,b,a,stop a,stop b");
+        assertThat(String.join(",", events))
+                .isEqualTo("start a,start b,b,a,b,%1$s,%1$s,b,b,%1$s,stop a,stop b".formatted("suspend b,a,resume b"));
         assertThat(report.failures()).isEmpty();
     }
 
