@@ -1,5 +1,11 @@
 package io.tenure.deploy.readme;
 
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.Map;
+import java.util.Locale;
+import io.tenure.manual.Repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.manual.Markdown;
@@ -11,8 +17,40 @@ final class PerformancePageTest {
     private final Markdown page = Readme.read("docs/performance.md");
 
     @Test
+    void theComparisonWithAeronClusterMatchesItsReport() {
+        assertThat(page.tableRows("## The SDK beside Aeron Cluster"))
+                .isNotEmpty()
+                .isEqualTo(Readme.read("bench/results/sdk.md").tableRows("## Throughput and CPU time"));
+    }
+
+    @Test
+    void theStagesOfACommitMatchTheirReport() {
+        String report = Repository.read("bench/results/stages.md");
+
+        assertThat(page.tableRows("## The stages of a commit").stream().skip(1)).isNotEmpty().allSatisfy(row -> {
+            Matcher score = Pattern.compile(row.get(1).replace("`", "") + " .* ([0-9.]+) ±.* (ns|us)/op").matcher(report);
+            assertThat(score.find()).as("%s in the report", row).isTrue();
+            double micros = Double.parseDouble(score.group(1)) / (score.group(2).equals("ns") ? 1000 : 1);
+            assertThat(row.get(2)).startsWith(String.format(Locale.ROOT, micros < 10 ? "%.1f ±" : "%,.0f ±", micros));
+        });
+    }
+
+    @Test
+    void theTimesOfRecoveryMatchTheirReport() {
+        Map<String, String> reported = Readme.read("bench/results/recovery.md").tableRows("## Other figures").stream()
+                .collect(Collectors.toMap(List::getFirst, row -> row.get(1) + " / " + row.get(2)));
+        List<List<String>> table = page.tableRows("## Recovery");
+
+        assertThat(table.stream().skip(1)).isNotEmpty().allSatisfy(row -> {
+            for (int size = 1; size < row.size(); size++) {
+                assertThat(reported).containsEntry(table.getFirst().get(size) + ": " + row.getFirst() + ", wall time in s", row.get(size));
+            }
+        });
+    }
+
+    @Test
     void theComparisonThroughEtcdsApiMatchesItsReport() {
-        assertThat(page.tableRows("## Throughput and CPU time"))
+        assertThat(page.tableRows("## etcd's API"))
                 .isNotEmpty()
                 .isEqualTo(Readme.read("bench/results/etcd-api.md").tableRows("## Throughput and CPU time"));
     }
