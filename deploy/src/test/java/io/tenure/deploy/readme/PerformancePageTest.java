@@ -1,15 +1,15 @@
 package io.tenure.deploy.readme;
 
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Map;
-import java.util.Locale;
-import io.tenure.manual.Repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.manual.Markdown;
+import io.tenure.manual.Repository;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The tables in {@code docs/performance.md} have the figures of the committed reports. */
@@ -27,12 +27,17 @@ final class PerformancePageTest {
     void theStagesOfACommitMatchTheirReport() {
         String report = Repository.read("bench/results/stages.md");
 
-        assertThat(page.tableRows("## The stages of a commit").stream().skip(1)).isNotEmpty().allSatisfy(row -> {
-            Matcher score = Pattern.compile(row.get(1).replace("`", "") + " .* ([0-9.]+) ±.* (ns|us)/op").matcher(report);
-            assertThat(score.find()).as("%s in the report", row).isTrue();
-            double micros = Double.parseDouble(score.group(1)) / (score.group(2).equals("ns") ? 1000 : 1);
-            assertThat(row.get(2)).startsWith(String.format(Locale.ROOT, micros < 10 ? "%.1f ±" : "%,.0f ±", micros));
-        });
+        assertThat(page.tableRows("## The stages of a commit").stream().skip(1))
+                .isNotEmpty()
+                .allSatisfy(row -> {
+                    Matcher score = Pattern.compile(row.get(1).replace("`", "") + " .* ([0-9.]+) ±.* (ns|us)/op")
+                            .matcher(report);
+                    assertThat(score.find()).as("%s in the report", row).isTrue();
+                    double micros =
+                            Double.parseDouble(score.group(1)) / (score.group(2).equals("ns") ? 1000 : 1);
+                    assertThat(row.get(2))
+                            .startsWith(String.format(Locale.ROOT, micros < 10 ? "%.1f ±" : "%,.0f ±", micros));
+                });
     }
 
     @Test
@@ -43,7 +48,9 @@ final class PerformancePageTest {
 
         assertThat(table.stream().skip(1)).isNotEmpty().allSatisfy(row -> {
             for (int size = 1; size < row.size(); size++) {
-                assertThat(reported).containsEntry(table.getFirst().get(size) + ": " + row.getFirst() + ", wall time in s", row.get(size));
+                assertThat(reported)
+                        .containsEntry(
+                                table.getFirst().get(size) + ": " + row.getFirst() + ", wall time in s", row.get(size));
             }
         });
     }
