@@ -50,7 +50,8 @@ final class CommandLines {
                 .replaceFirst("^sudo (-u \\w+ )?", "")
                 // The launchers of the release archive run these jars.
                 .replaceFirst("^(\\S*bin/)?tenure ", "java -jar node/target/node.jar ")
-                .replaceFirst("^(\\S*bin/)?kv ", "java -jar client/target/kv.jar ");
+                .replaceFirst("^(\\S*bin/)?kv ", "java -jar client/target/kv.jar ")
+                .replaceFirst("^java -cp lib/kv[.]jar ", "java -cp client/target/kv.jar ");
         List<String> words = WORD.matcher(line.replaceAll("[\\[\\]|]", " "))
                 .results()
                 .map(MatchResult::group)
