@@ -36,7 +36,7 @@ flags=(-XX:+UseParallelGC -Xmx2g -Xmn1500m -XX:+IgnoreUnrecognizedVMOptions -XX:
 read -ra opens <<< "$(sed -n '/<test.opens>/,/<\/test.opens>/s/^ *--/--/p' pom.xml | tr '\r\n' '  ')"
 flags+=("${opens[@]}")
 
-classes=node/target/test-classes:node/harness/target/classes:node/target/classes:client/target/classes:$jar
+classes=node/target/test-classes:node/harness/target/classes:node/target/classes:client/target/classes:$jar:$(cat node/target/test.classpath)
 if [ -n "${TENURE_SIM_CLASSES:-}" ]; then classes=$TENURE_SIM_CLASSES:$classes; fi
 if [ -n "${TENURE_SIM_JVM:-}" ]; then flags+=("$TENURE_SIM_JVM"); fi
 exec "$java" "${flags[@]}" -cp "$classes" "${TENURE_SIM_MAIN:-io.tenure.sim.Simulate}" "$@"
