@@ -24,7 +24,7 @@
     <javadoc destdir="${javadoc}" executable="${java.home}/bin/javadoc" classpathref="maven.test.classpath"
              windowtitle="Tenure ${project.version}" locale="en_US" encoding="UTF-8" docencoding="UTF-8"
              useexternalfile="true" failonerror="true" failonwarning="${lint.fail}">
-      <arg line="-quiet -notimestamp --no-fonts -Xdoclint:all,-missing -J-XX:TieredStopAtLevel=1"/>
+      <arg line="-quiet -notimestamp --no-fonts -Xdoclint:all,-missing"/>
       <packageset dir="../client/src/main/java" includes="io/tenure/client/**" excludes="**/logic/**,**/driver/**"/>
       <packageset dir="../client/testkit/src/main/java"/>
     </javadoc>
