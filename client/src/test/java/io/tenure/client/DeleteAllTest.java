@@ -93,6 +93,20 @@ final class DeleteAllTest {
     }
 
     @Test
+    void aRefusalWhileTheCountIsReadDoesNotDenyTheDeletion() {
+        cluster.script = (node, request) -> {
+            if (request.hasWatch()) {
+                return ClientReply.newBuilder().setOutcome(Outcome.DENIED);
+            }
+            return request.hasTransaction() ? done().setTransaction(changed().setForgotten(true)) : null;
+        };
+
+        assertThat(catchThrowable(() -> deleteAll(cluster.options())))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("the keys were deleted");
+    }
+
+    @Test
     @Tag("full")
     void aDeletionOutlastsTheTimeoutWhileTheLeaderWorksOnIt() {
         Duration timeout = Duration.ofSeconds(3);

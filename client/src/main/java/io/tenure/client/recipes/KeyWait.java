@@ -1,5 +1,6 @@
 package io.tenure.client.recipes;
 
+import io.tenure.client.CallInterruptedException;
 import io.tenure.client.Changes;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
@@ -62,6 +63,10 @@ final class KeyWait {
                 }
                 hasFailed = false;
             } catch (NotDoneException | OutcomeUnknownException e) {
+                if (e.isInterrupted()) {
+                    // An attempt leaves no key behind, so the caller has no outcome to ask for.
+                    throw new CallInterruptedException();
+                }
                 boolean isClusterGone = e instanceof NotDoneException notDone && notDone.isClusterGone();
                 if (KeepAlive.isDenial(e) || isClusterGone || isOver()) {
                     throw e;

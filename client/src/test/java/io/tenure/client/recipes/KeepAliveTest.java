@@ -133,6 +133,29 @@ final class KeepAliveTest {
     }
 
     @Test
+    void anInterruptInTheLastAttemptOfAWaitLeavesNoUnknownOutcome() {
+        Thread caller = Thread.currentThread();
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        try (FakeCluster cluster = new FakeCluster(1);
+                TenureClient client = TenureClient.connect(cluster.options());
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofHours(1))) {
+            cluster.script = (node, request) -> {
+                if (request.hasTransaction() && interrupted.complete(null)) {
+                    caller.interrupt();
+                }
+                return request.hasTransaction() ? FakeCluster.SILENCE : null;
+            };
+
+            assertThatThrownBy(() -> new KeyWait(keepAlive, Duration.ZERO).repeat(() -> {
+                        new OldKey(keepAlive, "up/a").check();
+                        return Optional.empty();
+                    }))
+                    .isInstanceOf(CallInterruptedException.class);
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
     void aFirstRenewalSharesNoRequestWithKeysThatNeedNoLogEntry() {
         List<List<String>> renewals = new CopyOnWriteArrayList<>();
         try (FakeCluster cluster = new FakeCluster(1);
