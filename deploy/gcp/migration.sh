@@ -30,6 +30,6 @@ refuse_migrating_machines() {
         ;;
     esac
   done <<< "$(migrating_machines)"
-  [ -z "$steps" ] || fail "without quorum reads, a live migration can make reads stale, so nothing was changed." \
-    "First make these machines stop for maintenance:$steps"
+  [ -z "$steps" ] || fail "without quorum reads, a live migration of two machines, or of one with a read lease," \
+    "can make reads stale, so nothing was changed. First make these machines stop for maintenance:$steps"
 }

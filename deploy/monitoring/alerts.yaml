@@ -61,7 +61,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The p99 fsync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}."
-          description: "Every write waits for an fsync on a majority. A leader steps down if a disk write takes longer than limits.diskDeadlineMillis."
+          description: "Every write waits for an fsync on a majority. A leader steps down if a disk write takes longer than limits.diskDeadlineMillis. Check the disk's IOPS limit, and what else writes to it."
 
       - alert: TenureDatabaseQuotaLowSpace
         expr: tenure_mvcc_db_total_size_in_bytes / tenure_server_quota_backend_bytes > 0.9

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "to-etcd",
         description = {
-            "Turns a backup into a snapshot that \"etcdutl snapshot restore\" of etcd 3.5 or later reads. It needs no running node.",
+            "Turns a backup into a snapshot that \"etcdutl snapshot restore\" of etcd 3.5 reads. It needs no running node.",
             "Keys keep their values, versions, revisions and leases, and a key with its own TTL gets a lease. Users and"
                     + " the history are left out. docs/moving.md has all steps."
         },
