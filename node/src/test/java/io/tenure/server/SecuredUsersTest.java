@@ -2,8 +2,10 @@ package io.tenure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tenure.client.ClientOptions;
+import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import io.tenure.client.security.Rights;
@@ -11,12 +13,15 @@ import io.tenure.client.security.Token;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.protocol.tls.Tokens;
+import io.tenure.testing.GrowingTime;
 import io.tenure.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +79,45 @@ final class SecuredUsersTest {
                     follower, SecuredCluster.dialer(cluster.certificates().anonymous(), token.secret()))) {
                 assertThat(root.users().remove("alice")).isTrue();
                 Await.until("the connection is closed", () -> isClosed(alice));
+            }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aNodeThatHasNotCaughtUpDoesNotDenyAUserThatItDoesNotKnow() throws Exception {
+        try (SecuredCluster cluster = new SecuredCluster(folder, 3, "", "profile: lan")) {
+            cluster.stop(2);
+            try (TenureClient root = cluster.connectAsRoot()) {
+                root.users().add("alice", APP, token);
+            }
+            cluster.stopAll();
+            cluster.start(2);
+            Path tokenFile = Files.writeString(folder.resolve("token"), token.secret());
+            Credentials anonymous = Credentials.trusting(cluster.root().ca());
+            TlsFiles certified = cluster.certificates().user("alice");
+            List<Credentials> logins = List.of(
+                    anonymous.withTokenFile(tokenFile),
+                    anonymous.withCertificate(certified.certificate(), certified.key()));
+            String address = "127.0.0.1:" + cluster.clientPort(2);
+
+            for (Credentials login : logins) {
+                GrowingTime.fromMillis(2_000, timeout -> {
+                    try (TenureClient alice =
+                            TenureClient.connect(ClientOptions.of(address).withTimeout(timeout), login)) {
+                        Throwable failure = catchThrowable(() -> alice.get("app/a"));
+                        assertThat(failure).isInstanceOf(NotDoneException.class);
+                        GrowingTime.needsTime(() -> assertThat(failure).hasMessageContaining("has not caught up"));
+                    }
+                });
+            }
+
+            cluster.start(0);
+            for (Credentials login : logins) {
+                try (TenureClient alice =
+                        TenureClient.connect(ClientOptions.of(address).withTimeout(Await.TIMEOUT), login)) {
+                    assertThat(alice.get("app/a")).isEmpty();
+                }
             }
         }
     }

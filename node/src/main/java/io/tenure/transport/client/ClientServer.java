@@ -228,6 +228,16 @@ public final class ClientServer {
                 .build();
     }
 
+    /** A client gives up after a denial, so a node that may lack the newest users tells it to try again instead. */
+    private HelloReply refusalOfUnknownUser(String reason) {
+        return gateway.isInSync()
+                ? denied(reason)
+                : HelloReply.newBuilder()
+                        .setProtocolVersion(ProtocolVersion.CURRENT)
+                        .setReason("the node has not caught up with a leader, and as far as it knows, " + reason)
+                        .build();
+    }
+
     private static int keysOf(ClientRequest request) {
         return request.getTransaction().getStepsCount()
                 + request.getPublish().getTransaction().getStepsCount()
@@ -290,16 +300,17 @@ public final class ClientServer {
             if (!hello.getToken().isEmpty()) {
                 Identity proved = gateway.access().authenticate(caller, null, hello.getToken());
                 if (proved == null) {
-                    return denied(
-                            caller.identity().usesTls()
-                                    ? "the token is unknown, or has been removed"
-                                    : "a token may only be sent over TLS");
+                    return caller.identity().usesTls()
+                            ? refusalOfUnknownUser("the token is unknown, or has been removed")
+                            : denied("a token may only be sent over TLS");
                 }
                 caller = caller.as(proved);
             }
             Refusal refusal = gateway.admit(caller, "login", Needs.of(Privilege.IDENTITY));
             if (refusal != null) {
-                return denied(refusal.reason());
+                return caller.identity().kind() == Identity.Kind.USER
+                        ? refusalOfUnknownUser(refusal.reason())
+                        : denied(refusal.reason());
             }
             ConnectionPurpose purpose =
                     ConnectionPlaces.verify(hello.getPurpose(), caller.identity(), gateway.access());
