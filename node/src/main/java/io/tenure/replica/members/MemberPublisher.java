@@ -70,11 +70,7 @@ public final class MemberPublisher {
                     "this node has quorumReads, so it does not use its read lease. Run \"kv members update {} --read-lease off\"",
                     inLog.id());
         }
-        String flags = flag("--peer", inSettings.peerAddress(), inLog.peerAddress())
-                + flag("--client", inSettings.clientAddress(), inLog.clientAddress())
-                + flag("--region", inSettings.region(), inLog.region())
-                + flag("--priority", Integer.toString(inSettings.priority()), Integer.toString(inLog.priority()))
-                + readLeaseFlags(inLog);
+        String flags = flagsToMatch(inSettings, inLog);
         if (!flags.isEmpty()) {
             LOGGER.warn(
                     "the settings of this node differ from the cluster's member list, which clients and leader placement follow."
@@ -84,7 +80,22 @@ public final class MemberPublisher {
         }
     }
 
-    private String readLeaseFlags(Member inLog) {
+    /**
+     * Returns the options of {@code kv members update} that make the member list match the settings. Settings without a
+     * region, priority or read lease leave those to the list.
+     */
+    static String flagsToMatch(Member inSettings, Member inLog) {
+        Member stated = inSettings.withPlacement(
+                inSettings.region().isEmpty() ? inLog.region() : inSettings.region(),
+                inSettings.priority() == 0 ? inLog.priority() : inSettings.priority());
+        return flag("--peer", stated.peerAddress(), inLog.peerAddress())
+                + flag("--client", stated.clientAddress(), inLog.clientAddress())
+                + flag("--region", stated.region(), inLog.region())
+                + flag("--priority", Integer.toString(stated.priority()), Integer.toString(inLog.priority()))
+                + readLeaseFlags(stated, inLog);
+    }
+
+    private static String readLeaseFlags(Member inSettings, Member inLog) {
         if (!inSettings.holdsReadLease() || (inLog.holdsReadLease() && !inLog.holdsOtherKeysThan(inSettings))) {
             return "";
         }
