@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
+import org.jline.utils.Levenshtein;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -25,6 +26,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints the error message of a failed command, and returns its exit code. */
 final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
+    private static final int TYPO_CHARS_MAX = 2;
     private static final String END_OF_OPTIONS = "put -- before arguments that begin with a dash, as in: kv ";
 
     private final Connection connection;
@@ -118,8 +120,13 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         }
         List<String> similar =
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
+        // The parser suggests any command that shares two letters with the word.
         return "unknown command '" + first + "'"
-                + (similar.isEmpty() ? "" : "; did you mean '" + similar.get(0) + "'?");
+                + similar.stream()
+                        .filter(name -> Levenshtein.distance(name, first) <= TYPO_CHARS_MAX)
+                        .findFirst()
+                        .map(name -> "; did you mean '" + name + "'?")
+                        .orElse("");
     }
 
     private static String unknownOption(String word, CommandLine line, String dashAdvice) {

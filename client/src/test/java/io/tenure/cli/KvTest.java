@@ -515,6 +515,7 @@ class KvTest {
                 "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, register, history, revert, purge-history, backup, export, import, health, status, check, members, user, clients, slow, placement, transfer, init, shell, help",
                 "restore f|kv: 'restore' is a command of the node; run 'tenure restore', as docs/backup.md describes",
                 "put a 1|kv: unknown command 'put'; use 'kv set KEY VALUE'",
+                "upgrade-format|kv: unknown command 'upgrade-format'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",
                 "help put|kv: unknown command 'put'; use 'kv set KEY VALUE'",
