@@ -143,9 +143,10 @@ record GeoLoadSpec(
             return trips.writeMillis(
                     client, leader, holders, system.note().name().equals(TenureSystem.NAME));
         }
-        double millis = lowerBound.millis(trips, client, leader);
+        LowerBound bound = system.hasFastWritesThroughEtcdPort() ? LowerBound.THROUGH_PORT : lowerBound;
+        double millis = bound.millis(trips, client, leader);
         for (String holder : holders) {
-            boolean usesPort = access.client() == Client.REDIS || lowerBound == LowerBound.THROUGH_PORT;
+            boolean usesPort = access.client() == Client.REDIS || bound == LowerBound.THROUGH_PORT;
             if (reads.mode() == ReadMode.LEASE && (!usesPort || holder.equals(client))) {
                 millis = Math.min(millis, trips.between(client, holder));
             }

@@ -118,9 +118,9 @@ final class GeoReport {
         if (system.fastWrites().inUse()) {
             page.paragraph("The lower bounds take early commit and read leases into account. Other keys are read"
                     + " while all regions write"
-                    + (system.figures(system.leader(), FastWrites.HOT_GET).isPresent()
-                            ? ", and the hot key gets about 100 writes a second. Reads and scans use 10 keys."
-                            : ". Reads use 10 keys."));
+                    + (system.hasFastWritesThroughEtcdPort()
+                            ? ". Reads use 10 keys."
+                            : ", and the hot key gets about 100 writes a second. Reads and scans use 10 keys."));
         } else if (!system.holders().isEmpty()) {
             page.paragraph("With read leases, a write also waits for the farthest holder, and a lease read goes to"
                     + " the nearest holder or the leader. One write a second ran while reads were measured.");

@@ -36,6 +36,11 @@ record SystemResults(
                 .findFirst();
     }
 
+    /** Whether the loads of {@link FastWrites} have used the etcd port, which runs none on the hot key. */
+    boolean hasFastWritesThroughEtcdPort() {
+        return fastWrites.inUse() && figures(leader, FastWrites.HOT_GET).isEmpty();
+    }
+
     /** Groups the rounds by fault, in the order in which the faults first ran. */
     Map<String, List<FaultTimeline>> byFault() {
         return timelines.stream()

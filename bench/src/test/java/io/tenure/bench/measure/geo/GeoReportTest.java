@@ -47,6 +47,20 @@ final class GeoReportTest {
         return new FaultTimeline("crash", "it ends", "a", -2_000, 1, 6_000, 12_000, next, seen, null);
     }
 
+    @Test
+    void aReadThroughTheEtcdPortOfTheLeaderNeedsAMajority() {
+        SystemResults system = new SystemResults(
+                new SystemNote("Tenure", "1", List.of(), List.of()),
+                "a",
+                List.of(figures(FastWrites.OTHER_GET, "a", 21)),
+                List.of(),
+                List.of(),
+                trips.regions(),
+                new FastWrites(false, List.of("config/")));
+
+        assertThat(FastWrites.OTHER_GET.lowerBoundMillis(trips, "a", system)).isEqualTo(21);
+    }
+
     private GeoResults results() {
         return results(crash(1_234, "b"));
     }
