@@ -17,7 +17,7 @@ final class LengthTest {
     @CsvSource(textBlock = """
             CHANGELOG[.]md,             900
             README[.]md,                750
-            docs/[^/]*[.]md,            40000
+            docs/[^/]*[.]md,            35700
             deploy/.*README[.]md,       3000
             docs/internals/.*[.]md,     26000
             """)

@@ -80,4 +80,22 @@ final class PerformancePageTest {
                 .anyMatch(row -> row.getFirst().equals("asia-northeast1"))
                 .isEqualTo(Readme.read("bench/results/gcp3/etcd-api/geo.md").tableRows("## Summary"));
     }
+
+    @Test
+    void theWarningAboutWritesToALeasedPrefixMatchesItsReport() {
+        assertThat(Repository.read("docs/performance.md"))
+                .containsIgnoringWhitespaces("the p99 in Europe was %d ms for those reads, and %d ms for other writes"
+                        .formatted(
+                                p99InEurope("GET of leased keys"), p99InEurope("SET, with a leased write a second")));
+    }
+
+    private static long p99InEurope(String load) {
+        List<List<String>> rows =
+                Readme.read("bench/results/gcp3/read-leases/geo.md").tableRows("## Tenure, leader in us-east1");
+        List<String> row = rows.stream()
+                .filter(each -> each.containsAll(List.of(load, "europe-west1")))
+                .findFirst()
+                .orElseThrow();
+        return Math.round(Double.parseDouble(row.get(rows.getFirst().indexOf("p99"))));
+    }
 }

@@ -2,58 +2,54 @@ package io.tenure.deploy.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.manual.Repository;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ReadmeTest {
-    private static final String ONE_MACHINE = "bench/results/etcd-api.md";
+    private static final String ETCD_API = "bench/results/etcd-api.md";
     private static final String REGIONS = "bench/results/gcp3/etcd-api/geo.md";
+    private static final String READ_LEASES = "bench/results/gcp3/read-leases/geo.md";
+    private static final String RATES = "## Throughput and CPU time";
+    private static final String OTHERS = "## Other figures";
 
     @Test
     void theTableOfTheReadmeMatchesItsReports() {
-        List<List<String>> rates = Readme.read(ONE_MACHINE).tableRows("## Throughput and CPU time");
-        List<List<String>> others = Readme.read(ONE_MACHINE).tableRows("## Other figures");
-        List<List<String>> outages = Readme.read(REGIONS).tableRows("## Outages");
-        String etcdReads = inEachRegion("etcd, default timing GET");
+        List<String> sdk = medians("bench/results/sdk.md", RATES, "SET of 100 B; 64");
 
         assertThat(Readme.read().tableRows("## Performance").stream().skip(1).map(row -> row.subList(1, 3)))
                 .containsExactly(
-                        medians(rates, "Put of 100 B; 64"),
-                        medians(rates, "Linearizable Range of one key; 64"),
-                        medians(others, "Resident memory"),
-                        medians(others, "The longest gap"),
-                        medians(outages, "Loss of the leader's region"),
-                        List.of(inEachRegion("Tenure SET"), inEachRegion("etcd, default timing SET")),
-                        List.of(inEachRegion("Tenure GET of `config/`"), etcdReads),
-                        List.of(inEachRegion("Tenure GET of other keys"), etcdReads));
+                        List.of(sdk.getFirst(), "Aeron Cluster: " + sdk.getLast()),
+                        medians(ETCD_API, RATES, "Put of 100 B; 64"),
+                        medians(ETCD_API, RATES, "Linearizable Range of one key; 64"),
+                        medians(ETCD_API, OTHERS, "Resident memory"),
+                        List.of(restarts(0), restarts(1)),
+                        medians(ETCD_API, OTHERS, "The longest gap"),
+                        medians(REGIONS, "## Outages", "Loss of the leader's region"),
+                        List.of(inEachRegion(REGIONS, "Tenure SET"), inEachRegion(REGIONS, "etcd, default timing SET")),
+                        List.of(inEachRegion(REGIONS, "Tenure GET"), inEachRegion(REGIONS, "etcd, default timing GET")),
+                        List.of(inEachRegion(READ_LEASES, "Tenure GET of `config/`"), ""));
     }
 
-    @Test
-    void theWarningAboutSlowReadsMatchesItsReport() {
-        List<List<String>> rows = Readme.read(REGIONS).tableRows("## Tenure, leader in us-east1");
-        List<String> leased = rows.stream()
-                .filter(row -> row.containsAll(List.of("GET of leased keys", "europe-west1")))
-                .findFirst()
-                .orElseThrow();
-        long p99 = Math.round(Double.parseDouble(leased.get(rows.get(0).indexOf("p99"))));
-
-        assertThat(Repository.read("README.md"))
-                .contains("one read in a hundred took " + p99 + " ms or more in Europe");
+    private static String restarts(int system) {
+        return Stream.of("60MB", "600MB", "2GB")
+                .map(size -> medians("bench/results/recovery.md", OTHERS, size + ": a restart after `kill -9`, wall"))
+                .map(seconds -> seconds.get(system))
+                .collect(Collectors.joining(", "));
     }
 
-    /** Returns Tenure's and etcd's figures in the row whose title begins like this, without their ranges. */
-    private static List<String> medians(List<List<String>> table, String title) {
-        List<String> row = table.stream()
+    /** Returns the figures of both systems in the row whose title begins like this, without their ranges. */
+    private static List<String> medians(String report, String heading, String title) {
+        List<String> row = Readme.read(report).tableRows(heading).stream()
                 .filter(each -> each.get(0).startsWith(title))
                 .findFirst()
                 .orElseThrow();
         return row.subList(1, 3).stream().map(ReadmeTest::firstWord).toList();
     }
 
-    private static String inEachRegion(String column) {
-        List<List<String>> summary = Readme.read(REGIONS).tableRows("## Summary");
+    private static String inEachRegion(String report, String column) {
+        List<List<String>> summary = Readme.read(report).tableRows("## Summary");
         return summary.stream()
                 .skip(1)
                 .map(row -> firstWord(row.get(summary.get(0).indexOf(column))))
