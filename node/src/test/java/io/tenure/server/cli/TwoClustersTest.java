@@ -72,6 +72,8 @@ final class TwoClustersTest {
     @Test
     void commandsRefuseAddressesOfTwoClustersUnlessOneClusterIsPinned() throws IOException {
         String second = restore(1);
+        // Only the index tells apart restores by version 0.11.0, which have no founding ID.
+        assertThat(second).matches("new@[1-9][0-9]*/.*");
         try (TenureClient both = TenureClient.connect(options(address(0) + "," + address(1)))) {
             for (String command : List.of("status", "health", "slow", "placement")) {
                 KvRun run = KvRun.of(both, command);
