@@ -120,7 +120,8 @@ final class EtcdctlTest {
     @Test
     void aSavedSnapshotHasItsChecksumAndCanBeRestoredFromAFileOrAPipe(@TempDir Path target) throws Exception {
         int node = cluster.follower();
-        save(cluster, node, target.resolve("yesterday.db")).succeeded();
+        // The node must not serve this file, which lacks the next write.
+        ForcedSnapshot.write(cluster.client(), node);
         List<Kv> expected;
         try (GrpcClient etcd = cluster.connectEtcd(cluster.leader())) {
             byte[] value = new byte[600_000];
