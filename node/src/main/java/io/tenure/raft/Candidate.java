@@ -3,7 +3,9 @@ package io.tenure.raft;
 import io.tenure.raft.lease.OldLeaseWait;
 import io.tenure.raft.lease.Release;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The candidate role. It runs a pre-vote, which changes no term or vote (thesis, 9.6), and then an election in a new
@@ -21,6 +23,9 @@ final class Candidate implements RoleState {
     private final Set<Integer> votes = new HashSet<>();
     private final Set<Integer> denials = new HashSet<>();
     private final OldLeaseWait wait;
+
+    /** The memory limits that voters have reported, by node ID. They would be outdated in a later term. */
+    private final Map<Integer, Long> memoryLimits = new TreeMap<>();
 
     /** For a pre-vote, the election of this term that has timed out, or null. */
     private Candidate overdue;
@@ -93,6 +98,8 @@ final class Candidate implements RoleState {
     /** Ends a successful election, and returns the old leases that the new leader must wait for. */
     OldLeaseWait win() {
         node.quickElection.end();
+        // The leader takes writes at once. A majority that they overfill would accept nothing, not even deletions.
+        memoryLimits.forEach(node.memory::onLimitReported);
         return wait;
     }
 
@@ -110,6 +117,9 @@ final class Candidate implements RoleState {
      */
     boolean onVoteReply(int from, Message.RequestVoteReply reply) {
         wait.heardFrom(from);
+        if (reply.dataBytesMax() > 0) {
+            memoryLimits.put(from, reply.dataBytesMax());
+        }
         if (reply.time().term() == node.log.last().term()) {
             // Adopt the voter's time: a node that was down while nothing was written has the whole log, but an outdated
             // cluster time.

@@ -34,6 +34,7 @@ public sealed interface Message extends PeerMessage {
      * @param time cluster time as the voter knows it
      * @param configurations for a node that may be rejoining: the voter's current configurations, newest last; empty
      *     before any change
+     * @param dataBytesMax the voter's memory limit for keys and values, or 0 if it reports none
      */
     record RequestVoteReply(
             long term,
@@ -42,21 +43,12 @@ public sealed interface Message extends PeerMessage {
             long requestTerm,
             List<OldLease> oldLeases,
             TimeReading time,
-            List<Configuration> configurations)
+            List<Configuration> configurations,
+            long dataBytesMax)
             implements Message {
         public RequestVoteReply(
-                long term,
-                boolean preVote,
-                boolean granted,
-                long requestTerm,
-                List<OldLease> oldLeases,
-                TimeReading time) {
-            this(term, preVote, granted, requestTerm, oldLeases, time, List.of());
-        }
-
-        public RequestVoteReply(
                 long term, boolean preVote, boolean granted, long requestTerm, List<OldLease> oldLeases) {
-            this(term, preVote, granted, requestTerm, oldLeases, TimeReading.ZERO);
+            this(term, preVote, granted, requestTerm, oldLeases, TimeReading.ZERO, List.of(), 0);
         }
     }
 

@@ -62,7 +62,7 @@ final class Voter {
         node.send(
                 from,
                 new Message.RequestVoteReply(
-                        node.term(), true, wouldVote, request.term(), List.of(), TimeReading.ZERO, members));
+                        node.term(), true, wouldVote, request.term(), List.of(), TimeReading.ZERO, members, 0));
         return wouldVote;
     }
 
@@ -121,7 +121,14 @@ final class Voter {
         node.send(
                 from,
                 new Message.RequestVoteReply(
-                        node.term(), false, granted, request.term(), oldLeases, node.time.reading()));
+                        node.term(),
+                        false,
+                        granted,
+                        request.term(),
+                        oldLeases,
+                        node.time.reading(),
+                        List.of(),
+                        node.memory.limitToReport()));
         return granted;
     }
 

@@ -259,7 +259,14 @@ final class LocalStates {
         }
         leases.sort((a, b) -> Integer.compare(order(a), order(b)));
         return new Message.RequestVoteReply(
-                reply.term(), reply.preVote(), reply.granted(), reply.requestTerm(), leases, reply.time());
+                reply.term(),
+                reply.preVote(),
+                reply.granted(),
+                reply.requestTerm(),
+                leases,
+                reply.time(),
+                List.of(),
+                reply.dataBytesMax());
     }
 
     private static Release renamed(Release release, int[] names) {

@@ -37,6 +37,22 @@ final class MemoryLimitsTest {
                 .isEqualTo(new MemoryUse(MIB, 5 * MIB, 2));
     }
 
+    /** It takes writes before any follower has replied, and one that is too full would block even deletions. */
+    @Test
+    void aNewLeaderKnowsTheLimitsOfThoseWhoElectedIt() {
+        TestNode candidate = TestNode.of(0, Tuning.of(3));
+        TestNode voter = TestNode.of(1, Tuning.of(3));
+        report(candidate, MIB, 9 * MIB);
+        report(voter, MIB, 3 * MIB);
+
+        Peers.campaign(candidate, 1);
+        voter.receive(0, candidate.sentTo(1, Message.RequestVote.class).getLast());
+        candidate.receive(1, voter.sentTo(0, Message.RequestVoteReply.class).getLast());
+
+        assertThat(candidate.isLeader()).isTrue();
+        assertThat(candidate.raft().memoryUse()).isEqualTo(new MemoryUse(MIB, 3 * MIB, 1));
+    }
+
     /** The member is expected to return, and could never catch up with data that exceeds its memory. */
     @Test
     void aMemberThatIsDownKeepsItsLastReportedLimit() {

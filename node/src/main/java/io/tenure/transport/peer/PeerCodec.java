@@ -172,7 +172,8 @@ public final class PeerCodec {
                 .setTerm(reply.term())
                 .setPreVote(reply.preVote())
                 .setVoteGranted(reply.granted())
-                .setRequestTerm(reply.requestTerm());
+                .setRequestTerm(reply.requestTerm())
+                .setDataBytesMax(reply.dataBytesMax());
         if (reply.time().millis() > 0) {
             encoded.setTimeTerm(reply.time().term()).setTimeMillis(reply.time().millis());
         }
@@ -194,6 +195,7 @@ public final class PeerCodec {
         // Allow term -1, because a voter that has never seen a term may answer a pre-vote.
         term(what, "term", reply.getTerm(), -1);
         term(what, "request_term", reply.getRequestTerm(), 0);
+        atLeast(what, "data_bytes_max", reply.getDataBytesMax(), 0);
         if (reply.getOldLeasesCount() > Limits.OLD_LEASES_MAX) {
             throw malformed(
                     what, reply.getOldLeasesCount() + " old leases; at most " + Limits.OLD_LEASES_MAX + " are allowed");
@@ -221,7 +223,8 @@ public final class PeerCodec {
                 reply.getRequestTerm(),
                 leases,
                 TimeReading.of(reply.getTimeTerm(), FieldChecks.timeMillis(what, reply.getTimeMillis())),
-                configurations(reply));
+                configurations(reply),
+                reply.getDataBytesMax());
     }
 
     private static List<Configuration> configurations(RequestVoteReply reply) throws MalformedFrameException {

@@ -17,6 +17,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
+import io.tenure.raft.TimeReading;
 import io.tenure.raft.TransferCause;
 import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
@@ -45,6 +46,7 @@ class PeerCodecTest {
                 new Message.RequestVote(0, true, EntryId.NONE),
                 new Message.RequestVote(7, false, new EntryId(9, 6)),
                 new Message.RequestVoteReply(-1, true, true, 0, List.of()),
+                new Message.RequestVoteReply(7, false, true, 7, List.of(), TimeReading.ZERO, List.of(), 5_000),
                 new Message.RequestVoteReply(
                         8,
                         false,
