@@ -129,12 +129,12 @@ public final class LivenessRun {
         for (int holder = random.nextInt(6); holder < REGIONS; holder++) {
             run.cluster.complete(run.cluster.begin(ReadLeaseScripts.update(holder, true)));
         }
+        if (world.scenario().hasSmallWindow) {
+            run.writeLongLog(); // It waits until all members have the whole log, so nobody else may write yet.
+        }
         if (world.scenario().seed % 2 == 0) {
             world.client(0).holder().begin();
             world.client(1).holder().begin();
-        }
-        if (world.scenario().hasSmallWindow) {
-            run.writeLongLog(); // It waits until all members have the whole log, so nobody else may write yet.
         }
         if (world.scenario().hasEtcd) {
             world.etcd().begin();
