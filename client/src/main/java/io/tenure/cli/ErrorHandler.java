@@ -120,7 +120,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         }
         List<String> similar =
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
-        // The parser suggests any command that shares two letters with the word.
+        // Keep only likely typos, because the parser suggests any command that shares two letters with the word.
         return "unknown command '" + first + "'"
                 + similar.stream()
                         .filter(name -> Levenshtein.distance(name, first) <= TYPO_CHARS_MAX)

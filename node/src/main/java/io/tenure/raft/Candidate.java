@@ -98,7 +98,7 @@ final class Candidate implements RoleState {
     /** Ends a successful election, and returns the old leases that the new leader must wait for. */
     OldLeaseWait win() {
         node.quickElection.end();
-        // The leader takes writes at once. A majority that they overfill would accept nothing, not even deletions.
+        // The leader takes writes before any follower replies. An overfilled follower refuses even deletions.
         memoryLimits.forEach(node.memory::onLimitReported);
         return wait;
     }

@@ -36,7 +36,7 @@ record SystemResults(
                 .findFirst();
     }
 
-    /** Whether the loads of {@link FastWrites} have used the etcd port, which runs none on the hot key. */
+    /** Whether the loads of {@link FastWrites} have used the etcd port. Only the SDK's runs read the hot key. */
     boolean hasFastWritesThroughEtcdPort() {
         return fastWrites.inUse() && figures(leader, FastWrites.HOT_GET).isEmpty();
     }
