@@ -15,6 +15,14 @@
         <artifactId>vertx-grpc</artifactId>
         <version>4.5.35</version>
       </dependency>
+      <!-- Maven would mix Netty 4.1 from Vert.x with 4.2 from gRPC, and then jetcd could not connect. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>4.2.22.Final</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
