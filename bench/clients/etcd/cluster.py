@@ -16,6 +16,7 @@ from typing import Any, TypeVar
 T = TypeVar("T")
 NODES = range(3)
 HOSTS = [f"10.0.{node}.2" for node in NODES]
+NAMES = [f"node{node}" for node in NODES]
 SERVER, KV = (shlex.split(os.environ[name]) for name in ("CHECK_SERVER", "CHECK_KV"))
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -112,7 +113,8 @@ class Cluster:
         self.security = "security: none"
         os.environ.update(ETCDCTL_ENDPOINTS=",".join(self.urls), TENURE_CLUSTER=",".join(f"{h}:7200" for h in HOSTS))
         if is_secured:
-            run(*SERVER, "certs", "--out=certs", "--realm=check", "--nodes=" + ",".join(HOSTS))
+            run(*SERVER, "certs", "--out=certs", "--realm=check", "--nodes=" + ",".join(HOSTS),
+                "--extra-names=" + ",".join(NAMES))
             self.security = "security: {ca: certs/ca.pem, certificate: certs/HOST.pem, key: certs/HOST.key}"
             os.environ.update(TENURE_CA="certs/ca.pem", TENURE_CERT="certs/root.pem", TENURE_KEY="certs/root.key")
         for node in NODES:

@@ -2,10 +2,12 @@
 import json
 import os
 import shlex
+import subprocess
 import time
 from base64 import b64decode
+from pathlib import Path
 
-from cluster import HOSTS, KV, NODES, ROOT, Cluster, Program, run, wait_until
+from cluster import HOSTS, KV, NAMES, NODES, ROOT, Cluster, Program, run, wait_until
 
 TTL_SECONDS = 10
 PYTHON = "/usr/bin/python3"  # It has Debian's packages.
@@ -95,14 +97,27 @@ class Etcdctl:
         print(f"ok etcdctl {run('etcdctl', 'version').split()[2]}: a lock, a watch and a transaction")
 
 
+def with_host_names(env: dict[str, str]) -> dict[str, str]:
+    """Checks that the JavaScript example refuses TLS to IP addresses, and returns variables with names instead."""
+    refused = subprocess.run([*COMMANDS["javascript"], "lock", "app/key"], env=env, capture_output=True, timeout=60)
+    assert refused.returncode == 1 and b"needs host names" in refused.stderr, refused
+    Path("hosts").write_text("".join(f"{host} {name}\n" for host, name in zip(HOSTS, NAMES)))
+    run("mount", "--bind", "hosts", "/etc/hosts")  # The check has a mount namespace of its own.
+    endpoints = env["ETCDCTL_ENDPOINTS"]
+    for host, name in zip(HOSTS, NAMES):
+        endpoints = endpoints.replace(host, name)
+    return env | {"ETCDCTL_ENDPOINTS": endpoints}
+
+
 def check(libraries: list[str], is_secured: bool = False) -> None:
     cluster = Cluster(is_secured)
     leader = cluster.leader()
     survivor = (leader + 1) % len(NODES)
     # Clients that prefer their first endpoint are connected to the node that crashes.
     env = os.environ | {"ETCDCTL_ENDPOINTS": ",".join(cluster.urls[leader:] + cluster.urls[:leader])}
+    own_env = {"javascript": with_host_names(env)} if is_secured else {}
     etcdctl = Etcdctl()
-    all_rivals = [Rivals(library, mode, env) for library in libraries
+    all_rivals = [Rivals(library, mode, own_env.get(library, env)) for library in libraries
                   for mode in (["lock"] if library == "python" else ["lock", "elect"])]
     for rivals in all_rivals:
         rivals.write(rivals.holder)

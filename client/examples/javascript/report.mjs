@@ -1,6 +1,7 @@
 // Takes a lock or wins an election, and then stores each line of its input under that protection.
 // It also prints every stored line, whoever wrote it. See docs/etcd.md.
 import { readFileSync } from "node:fs";
+import { isIP } from "node:net";
 import { hostname } from "node:os";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,11 +14,18 @@ if (!ETCDCTL_ENDPOINTS || !key || (mode !== "lock" && mode !== "elect")) {
   console.error("usage: ETCDCTL_ENDPOINTS=URL,... node report.mjs lock|elect KEY");
   process.exit(1);
 }
+const hosts = ETCDCTL_ENDPOINTS.split(",");
+// Node.js refuses an IP address as the server name of TLS, and the client would retry for ever without saying so.
+const address = hosts.find((url) => url.startsWith("https:") && isIP(new URL(url).hostname.replace(/[[\]]/g, "")));
+if (address) {
+  console.error(`With TLS, this client needs host names in ETCDCTL_ENDPOINTS, but ${address} has an IP address.`);
+  process.exit(1);
+}
 const [username, password] = ETCDCTL_USER?.split(":") ?? [];
 
 // This client repeats a call at another node even if its outcome is unknown, so each write must be harmless to repeat.
 const etcd = new Etcd3({
-  hosts: ETCDCTL_ENDPOINTS.split(","),
+  hosts,
   credentials: ETCDCTL_CACERT ? { rootCertificate: readFileSync(ETCDCTL_CACERT) } : undefined,
   auth: username && password ? { username, password } : undefined,
   defaultCallOptions: (call) => (call.isStream ? {} : { deadline: Date.now() + 10_000 }),
