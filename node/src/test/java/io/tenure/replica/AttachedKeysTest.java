@@ -85,6 +85,20 @@ final class AttachedKeysTest {
     }
 
     @Test
+    void anAttachedKeyHasTheExpiryTimeOfARenewalInTheSameTurn() {
+        cluster.grant(7, 60);
+        cluster.run(put("k", "v").setLease(7));
+        cluster.nodes.passMillis(1000);
+
+        Supplier<ClientReply> renewal = cluster.send(renewal());
+        ClientReply read = cluster.run(put("other", "v"), step(StepKind.GET, "k"));
+
+        assertThat(read.getIndex()).isEqualTo(renewal.get().getIndex() + 1);
+        assertThat(read.getTransaction().getSteps(1).getDeadlineMillis())
+                .isEqualTo(renewal.get().getTransaction().getSteps(0).getDeadlineMillis());
+    }
+
+    @Test
     void aRevocationDeletesExactlyTheKeysThatUnappliedEntriesLeaveAttached() {
         cluster.grant(7, 60);
         cluster.grant(8, 60);

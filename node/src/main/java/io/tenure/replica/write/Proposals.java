@@ -1,6 +1,7 @@
 package io.tenure.replica.write;
 
 import io.tenure.gateway.Write;
+import io.tenure.kv.store.EndedLease;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -65,6 +66,8 @@ final class Proposals {
 
     /** Whether the batch changes keys that are not in {@link #keyHashes}. The keys of plain SETs are never tracked. */
     private boolean hasOtherKeys;
+
+    private boolean changesLease;
 
     /** How much the data may still grow, after subtracting the writes in this batch. */
     private long leftBytes;
@@ -151,6 +154,7 @@ final class Proposals {
         highestNumbers.clear();
         keyHashes.clear();
         hasOtherKeys = false;
+        changesLease = false;
     }
 
     /**
@@ -167,6 +171,11 @@ final class Proposals {
         if (hasOtherKeys || keyHashes.contains(keyHash)) {
             propose();
         }
+    }
+
+    /** Whether the batch changes an etcd lease. That also affects the attached keys, which the batch need not name. */
+    boolean changesLease() {
+        return changesLease;
     }
 
     void add(long ticket, Write write) {
@@ -221,7 +230,9 @@ final class Proposals {
         encoder.append(changes, sessionTag, number, raft.currentTerm());
         hasOtherKeys |= keyHashes.size() + changes.size() > KEYS_MAX;
         for (int i = 0; i < changes.size() && !hasOtherKeys; i++) {
-            keyHashes.add(KeyValue.keyHash(changes.get(i).keyValue()));
+            byte[] changed = changes.get(i).keyValue();
+            keyHashes.add(KeyValue.keyHash(changed));
+            changesLease |= KeyValue.isIn(changed, EndedLease.LEASE_KEYS);
         }
         onAdded(ticket, hash, SessionTag.session(sessionTag), number);
     }
