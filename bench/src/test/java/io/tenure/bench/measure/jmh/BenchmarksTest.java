@@ -34,7 +34,7 @@ final class BenchmarksTest {
     void everyBenchmarkRuns() throws Exception {
         assumeTrue(Directories.diskProblem(DISK, "").isEmpty(), "the build directory is not on a disk");
         ChainedOptionsBuilder options = new OptionsBuilder()
-                .include("^io\\.tenure\\.bench\\.jmh\\.")
+                .include(BenchmarksTest.class.getPackageName())
                 .forks(0)
                 .warmupIterations(0)
                 .measurementIterations(1)
