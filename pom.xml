@@ -115,6 +115,8 @@
 
     <!-- The profiles at the end of this file change these. -->
     <shade.skip>false</shade.skip>
+    <!-- More than two clusters of processes overload two cores. -->
+    <test.forks>2</test.forks>
     <maven.main.skip>false</maven.main.skip>
     <excluded.tags>full,long,measuring</excluded.tags>
     <!-- The classes named *IT that run. They need the packaged jars. -->
@@ -543,8 +545,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.memory} ${test.jvm} ${test.opens}</argLine>
-            <!-- More than two clusters of processes overload two cores. -->
-            <forkCount>2</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
@@ -830,6 +831,8 @@
         <groups>long</groups>
         <excluded.tags/>
         <packaged.tests>*IT</packaged.tests>
+        <!-- Some of these tests have limits in real time, and others keep all cores busy. -->
+        <test.forks>1</test.forks>
         <!-- The explorer needs the optimizing compiler. -->
         <test.jvm/>
       </properties>

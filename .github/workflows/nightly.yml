@@ -32,7 +32,7 @@ jobs:
       - run: node/mutants.sh
   long-tests:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     env:
       TENURE_TEST_SUDO: "yes"
     steps:
