@@ -7,7 +7,6 @@ import io.tenure.sim.faults.EarlyCommitFaults;
 import io.tenure.sim.faults.Operators;
 import io.tenure.sim.invariants.Successes;
 import io.tenure.sim.world.Trace;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
@@ -237,17 +236,28 @@ class SimulationTest {
     @Test
     @Tag("full")
     void theSameSeedGivesTheSameRun() {
-        List<Long> digests = new ArrayList<>();
-        for (long seed = 100; seed < 104; seed++) {
-            Trace first = new Trace(1_000_000, true);
-            Trace second = new Trace(1_000_000, true);
-            Simulation.Result once = Simulation.run(seed, 0, first);
-            Simulation.Result again = Simulation.run(seed, 0, second);
-            assertThat(again.report()).isEqualTo(once.report());
-            assertThat(second.text()).isEqualTo(first.text());
-            assertThat(Simulation.run(seed, 0, new Trace(0, false)).report()).isEqualTo(once.report());
-            digests.add(once.report().digest());
-        }
-        assertThat(digests).as("the digests of different seeds").doesNotHaveDuplicates();
+        assertThat(digestOfRepeatedRuns(100))
+                .isNotEqualTo(
+                        Simulation.run(101, 0, new Trace(0, false)).report().digest());
+    }
+
+    /** A trace of all messages makes a run several times slower. */
+    @Test
+    @Tag("long")
+    void furtherSeedsRepeatTheirRuns() {
+        assertThat(LongStream.range(101, 104).map(SimulationTest::digestOfRepeatedRuns))
+                .as("the digests of different seeds")
+                .doesNotHaveDuplicates();
+    }
+
+    private static long digestOfRepeatedRuns(long seed) {
+        Trace first = new Trace(1_000_000, true);
+        Trace second = new Trace(1_000_000, true);
+        Simulation.Result once = Simulation.run(seed, 0, first);
+        Simulation.Result again = Simulation.run(seed, 0, second);
+        assertThat(again.report()).isEqualTo(once.report());
+        assertThat(second.text()).isEqualTo(first.text());
+        assertThat(Simulation.run(seed, 0, new Trace(0, false)).report()).isEqualTo(once.report());
+        return once.report().digest();
     }
 }
