@@ -173,7 +173,10 @@ final class Proposals {
         }
     }
 
-    /** Whether the batch changes an etcd lease. That also affects the attached keys, which the batch need not name. */
+    /**
+     * Whether the batch changes an etcd lease, and so the expiry time of its attached keys. Call
+     * {@link #proposeIfChanging} first, because a batch with too many keys no longer tracks this.
+     */
     boolean changesLease() {
         return changesLease;
     }
