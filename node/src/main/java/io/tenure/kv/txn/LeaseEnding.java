@@ -48,6 +48,10 @@ public final class LeaseEnding {
             boolean isFull =
                     key != null && (changes.size() + 1 == Limits.ATOMIC_KEYS_MAX || keyBytes > state.partKeyBytesMax);
             if (isFull || skippedKeys > SKIPPED_KEYS_MAX) {
+                if (changes.isEmpty()) {
+                    // Readers of the log look for the mark only in a TXN, which needs two changes. No lease has ID 0.
+                    changes.add(change(Operation.DEL, LeaseKeys.of(0), ByteString.EMPTY, 0));
+                }
                 changes.add(
                         change(Operation.SET, leaseKey, LeaseKeys.ENDED, isRevoked ? REVOKED_MILLIS : OVERDUE_MILLIS));
                 return changes;

@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.model.request.KeyInterval;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Entry;
 import io.tenure.raft.RaftLog;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.LineParser;
 import java.util.Collections;
 import java.util.List;
@@ -164,11 +167,30 @@ final class PendingStateTest {
         for (int i = 0; i <= LeaseEnding.SKIPPED_KEYS_MAX; i++) {
             append("SET k" + i + " v " + LEASE + " 0", "DEL k" + i + " 0");
         }
+        append("SET z v " + LEASE + " 0");
         assertThat(pendingState.catchUp()).isTrue();
+        List<KeyInterval> left = List.of(KeyInterval.ofKey(new byte[] {'z'}));
 
+        LineEncoder encoder = new LineEncoder();
+        encoder.append(LeaseEnding.changes(pendingState, LeaseKeys.of(7), false, budget), 1, log.lastIndex() + 1, 0);
+        Entry part = encoder.finish().getFirst();
+        log.append(part);
+
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(pendingState.hasKeyOfEndedLease(() -> left)).as("unapplied").isTrue();
+        assertThat(part.keyHash()).isEqualTo(Entry.MANY_KEYS);
+        assertThat(part.keyHashes()).as("it concerns all keys").isEmpty();
+
+        applier.apply(
+                6,
+                LongStream.rangeClosed(6, log.lastIndex()).mapToObj(log::entry).toList());
+
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(store.appliedIndex()).isEqualTo(log.lastIndex());
+        assertThat(pendingState.hasKeyOfEndedLease(() -> left)).as("applied").isTrue();
         assertThat(LeaseEnding.changes(pendingState, LeaseKeys.of(7), false, budget))
-                .map(change -> KeyValue.value(change.keyValue()))
-                .containsExactly("ended");
+                .map(change -> ByteString.copyFrom(KeyValue.keyBytes(change.keyValue())))
+                .containsExactly(ByteString.copyFromUtf8("z"), LeaseKeys.of(7));
     }
 
     /** The applier runs concurrently, so the store may already have some entries of the overlay. */
