@@ -8,10 +8,12 @@ import static io.tenure.replica.EtcdStepsCluster.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tenure.kv.store.UnfinishedDeletions;
 import io.tenure.protocol.LeaseKeys;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.storage.entry.KeyValue;
@@ -96,6 +98,27 @@ final class AttachedKeysTest {
         assertThat(read.getIndex()).isEqualTo(renewal.get().getIndex() + 1);
         assertThat(read.getTransaction().getSteps(1).getDeadlineMillis())
                 .isEqualTo(renewal.get().getTransaction().getSteps(0).getDeadlineMillis());
+    }
+
+    /** A part of the usual size is proposed at once, so only a small one can share a batch. */
+    @Test
+    void aTransactionWaitsForAKeyThatARevocationInTheSameTurnHasLeft() {
+        EtcdStepsCluster small = new EtcdStepsCluster(nodes -> nodes.limitParts(256));
+        String first = "a".repeat(200);
+        small.grant(7, 60);
+        small.run(
+                put(first, "").setLease(7),
+                put("b".repeat(200), "").setLease(7),
+                put("k", "v").setLease(7));
+
+        Supplier<ClientReply> revoked = small.send(revocation());
+        ClientReply read = small.send(transaction(put("other", "v"), step(StepKind.GET, "k")))
+                .get();
+
+        assertThat(small.line(revoked.get().getIndex()))
+                .isEqualTo("TXN DEL " + first + " SET ~lease/0000000000000007 ended UNTIL 2");
+        assertThat(read.getOutcome()).isEqualTo(Outcome.BUSY);
+        assertThat(read.getReason()).isEqualTo(UnfinishedDeletions.IN_PROGRESS);
     }
 
     @Test

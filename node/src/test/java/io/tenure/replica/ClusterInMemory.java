@@ -13,6 +13,7 @@ import io.tenure.gateway.ClientGateway;
 import io.tenure.gateway.GatewayClient;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.txn.LeaseEnding;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.MachineId;
 import io.tenure.protocol.ProtocolVersion;
@@ -76,6 +77,7 @@ final class ClusterInMemory {
             new HistoryStage.Resources(() -> Instant.EPOCH.plusNanos(now), 1 << 20, bytes -> {});
     private String heldRole = "";
     private MemoryBounds memory = MemoryBounds.NONE;
+    private int partKeyBytesMax = LeaseEnding.KEY_BYTES_MAX;
 
     /** Decides which messages arrive. */
     interface Filter {
@@ -109,7 +111,7 @@ final class ClusterInMemory {
                             }),
                             new OwnClock(),
                             random.split(),
-                            new Dependencies.Bounds(memory, TableHash.seeded(0)),
+                            bounds(),
                             this::connect,
                             Runnable::run,
                             Runnable::run,
@@ -252,6 +254,22 @@ final class ClusterInMemory {
     /** Sets the memory limits for nodes that start from now on. */
     void limit(MemoryBounds bounds) {
         memory = bounds;
+    }
+
+    /** Sets the size of the keys in one part of a deletion, for nodes that start from now on. */
+    void limitParts(int keyBytesMax) {
+        partKeyBytesMax = keyBytesMax;
+    }
+
+    private Dependencies.Bounds bounds() {
+        Dependencies.Bounds real = new Dependencies.Bounds(memory, TableHash.seeded(0));
+        return new Dependencies.Bounds(
+                real.leaseMillisMax(),
+                real.sentMax(),
+                memory,
+                real.offersAtAnyDistance(),
+                real.hash(),
+                partKeyBytesMax);
     }
 
     /** Pauses the stages with this role name, and resumes all others. */

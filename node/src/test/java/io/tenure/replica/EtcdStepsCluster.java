@@ -19,6 +19,7 @@ import io.tenure.security.Identity;
 import io.tenure.storage.disk.Disk;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -38,8 +39,14 @@ final class EtcdStepsCluster {
     }
 
     EtcdStepsCluster(MemoryBounds memory, UnaryOperator<Disk> diskWrapper) {
-        nodes.limit(memory);
-        nodes.wrapDisks(diskWrapper);
+        this(starting -> {
+            starting.limit(memory);
+            starting.wrapDisks(diskWrapper);
+        });
+    }
+
+    EtcdStepsCluster(Consumer<ClusterInMemory> beforeStart) {
+        beforeStart.accept(nodes);
         IntStream.range(0, 3).forEach(id -> nodes.start(ClusterInMemory.settings(id, "")));
         nodes.settle();
 

@@ -174,7 +174,7 @@ final class Proposals {
     }
 
     /**
-     * Whether the batch changes an etcd lease, and so the expiry time of its attached keys. Call
+     * Whether the batch changes an etcd lease, and so when its attached keys expire or whether they may be used. Call
      * {@link #proposeIfChanging} first, because a batch with too many keys no longer tracks this.
      */
     boolean changesLease() {
