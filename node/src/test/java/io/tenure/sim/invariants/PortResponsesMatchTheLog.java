@@ -127,10 +127,11 @@ public final class PortResponsesMatchTheLog extends Invariant {
                 answers.findEvaluation(call.meaning, index - 1, index, index, call.times(), fits);
         require(
                 result != null,
-                "{} got {} for entry {}, but the model says {}",
+                "{} got {} for entry {}, which changes {}, but the model says {}",
                 call,
                 response,
                 index,
+                lazily(() -> KeyModel.keysOf(committed.get(index).entry()).toString()),
                 lazily(() -> expected(call, index - 1)));
         answers.onWritten(call.floor, index, result.after());
     }
