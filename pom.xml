@@ -831,7 +831,7 @@
         <groups>long</groups>
         <excluded.tags/>
         <packaged.tests>*IT</packaged.tests>
-        <!-- Some of these tests have limits in real time, and others keep all cores busy. -->
+        <!-- Some classes named *IT have limits in real time, and others keep all cores busy. -->
         <test.forks>1</test.forks>
         <!-- The explorer needs the optimizing compiler. -->
         <test.jvm/>
