@@ -43,8 +43,10 @@ public final class Patterns {
         for (MatchResult placeholder : PLACEHOLDER.matcher(expected).results().toList()) {
             pattern.append(Pattern.quote(expected.substring(end, placeholder.start())));
             if (placeholder.group(1) == null) {
-                // Inside a reply, the text must not swallow the strings and arrays that follow it.
-                pattern.append(placeholder.end() == expected.length() ? ".+" : "[^\"\\[\\]]+");
+                // Inside a reply, the text must not swallow the strings and arrays that follow it. Only a quoted
+                // key at its end may have their delimiters, and then no space.
+                String inner = "[^\"\\[\\]]+(?: key '[^' ]*')?";
+                pattern.append(placeholder.end() == expected.length() ? ".+" : inner);
             } else {
                 pattern.append("(\\d{1,18})");
                 ranges.add(placeholder);
