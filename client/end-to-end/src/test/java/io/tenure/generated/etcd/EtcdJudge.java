@@ -49,6 +49,12 @@ public final class EtcdJudge {
                 .isTrue();
         if (actual.error().endsWith("request timed out")) {
             run.expect(exact.effect());
+            if (request instanceof DeleteRangeRequest deletion && deletion.getPrevKv()) {
+                assertThat(run.lastRevision() > 0 && before < run.ringStart())
+                        .as("a DeleteRange times out only if its own changes push the previous values out of the ring")
+                        .isTrue();
+                return;
+            }
             assertThat(Differences.all(request, RangeRequest.class))
                     .as("a Txn times out only if its own changes push a revision that it reads out of the ring")
                     .anyMatch(range ->
