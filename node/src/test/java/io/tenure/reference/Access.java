@@ -17,8 +17,10 @@ import io.tenure.api.etcd.proto.WatchCreateRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -62,10 +64,16 @@ public record Access(Store store, long revision, User user) {
 
     /** Whether the user may use each lease that gains a key. A key that keeps its lease needs no such right. */
     public boolean allows(Effect effect) {
+        return allows(effect, Map.of());
+    }
+
+    /** Like {@link #allows(Effect)}, after changes of keys that the store does not have yet. */
+    public boolean allows(Effect effect, Map<ByteString, KeyVersion> earlier) {
         return effect.keys().entrySet().stream()
                 .filter(each -> each.getValue().getLease()
-                        != store.version(each.getKey(), revision).getLease())
-                .allMatch(each -> mayUse(each.getValue().getLease()));
+                        != earlier.getOrDefault(each.getKey(), store.version(each.getKey(), revision))
+                                .getLease())
+                .allMatch(each -> holdsForKeys(each.getValue().getLease(), earlier, user::mayWrite));
     }
 
     private boolean allowsKeys(KeyStep step) {
@@ -81,11 +89,11 @@ public record Access(Store store, long revision, User user) {
 
     /** Whether the user may revoke a lease, or attach a key to it. */
     public boolean mayUse(long lease) {
-        return holdsForKeys(lease, user::mayWrite);
+        return holdsForKeys(lease, Map.of(), user::mayWrite);
     }
 
     public boolean maySee(long lease) {
-        return holdsForKeys(lease, user::mayRead);
+        return holdsForKeys(lease, Map.of(), user::mayRead);
     }
 
     public boolean mayRenew(long lease) {
@@ -95,14 +103,17 @@ public record Access(Store store, long revision, User user) {
     }
 
     /** A lease without keys is for those who may write all that its owner may write. */
-    private boolean holdsForKeys(long lease, Predicate<ByteString> right) {
+    private boolean holdsForKeys(long lease, Map<ByteString, KeyVersion> earlier, Predicate<ByteString> right) {
         if (store.leaseSeconds(lease, revision) == 0) {
             return true;
         }
-        List<Kv> keys = store.keysOfLease(lease, revision);
+        List<ByteString> keys = Stream.concat(
+                        store.keysOfLease(lease, revision).stream().map(Kv::getKey), earlier.keySet().stream())
+                .filter(key -> !earlier.containsKey(key) || earlier.get(key).getLease() == lease)
+                .toList();
         String owner = store.grants().get(lease).owner();
         if (!keys.isEmpty()) {
-            return keys.stream().map(Kv::getKey).allMatch(right);
+            return keys.stream().allMatch(right);
         }
         if (owner.isEmpty()) {
             return !user.writePrefixes().isEmpty();

@@ -58,7 +58,7 @@ record Pipeline(Redis redis, List<RedisMeaning> commands, List<String> replies, 
             // Each commit has a later time, so that it changes a TTL even if it repeats it.
             long nowMillis = run.nowMillis() + commit + 1;
             TransactionEvaluation result = redis.evaluate(group, changed, revision, nowMillis, Cluster.SIZES);
-            boolean isDenied = !run.access().allows(result.effect());
+            boolean isDenied = !run.access().allows(result.effect(), changed);
             Effect effect = isDenied ? Effect.NONE : result.effect();
             String refusal = "[" + (isDenied ? RedisMeaning.DENIED : RedisMeaning.INVALID) + "]";
             String expected = isDenied || result.isInvalid()
