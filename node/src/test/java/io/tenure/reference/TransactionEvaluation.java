@@ -291,7 +291,7 @@ public final class TransactionEvaluation {
 
     private static String sum(KeyStep step, String before) {
         if (step.getKind() == StepKind.ADD_DECIMAL) {
-            return before.matches("-?\\d+(\\.\\d+)?")
+            return before.matches("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,2})?")
                     ? new BigDecimal(before)
                             .add(new BigDecimal(step.getValue().toStringUtf8()))
                             .setScale(17, RoundingMode.HALF_EVEN)
