@@ -68,7 +68,8 @@ public final class Generate {
         boolean isLong =
                 Long.parseLong(options.get("--seeds")) * Long.parseLong(options.get("--steps")) > SHORT_RUN_CALLS_MAX;
         Process child = inShrunkJvm(isLong, words).inheritIO().start();
-        Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
+        // The child can ignore SIGTERM, because the commands of kv that it runs handle signals.
+        Runtime.getRuntime().addShutdownHook(new Thread(child::destroyForcibly));
         System.exit(child.waitFor());
     }
 
